@@ -1,8 +1,7 @@
 /** Example: a unit test that checks an implementation's events as they happen. */
 import { describe, expect, it } from 'vitest';
 // In your own project, import these from 'paxcheck'.
-import { createChecker, describeCheck } from '../src/index.js';
-import type { Checker } from '../src/index.js';
+import { createChecker, describeCheck, type Checker } from '../src/index.js';
 
 /** A hand-written acceptor. With `ignoresPromise`, it votes without checking its promise. */
 class MyAcceptor {

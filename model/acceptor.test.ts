@@ -1,10 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { AcceptorState } from './acceptor.js';
-import { mayPromise, mayVote, referenceAcceptor } from './acceptor.js';
+import { type AcceptorState, mayPromise, mayVote, referenceAcceptor } from './acceptor.js';
 import { allows, blockedBy } from './guard.js';
-import type { History } from './history.js';
-import { EMPTY_HISTORY, highestVote, maxBal, addReply } from './history.js';
+import { type History, EMPTY_HISTORY, highestVote, maxBal, addReply } from './history.js';
 import {
   oneVotePerBallot,
   promiseKept,

@@ -4,16 +4,17 @@
  * two values, whereas register.ts needs one per ballot. It can therefore use acceptor state
  * machines inferred from a real implementation.
  */
-import type { Adopts, Leader } from './leader.js';
+
 import {
+  type Adopts,
+  type Leader,
   acceptGuard,
   adoptsHighest,
   quorumOfPhase1,
   referenceLeader,
   someQuorumAdopts,
 } from './leader.js';
-import type { Synod } from './synod.js';
-import { synod } from './synod.js';
+import { type Synod, synod } from './synod.js';
 import type { Value } from './types.js';
 
 /** The two values of the one-bit register, which starts as `CLEAR`. */

@@ -2,6 +2,7 @@
  * Defines which cluster configuration (members and quorums) is in force at a position of the
  * replicated log. The models and the trace checkers of `multi` and `whole-log` share this definition.
  */
+
 import type { AcceptorSet, Quorums } from './quorum.js';
 import { findFirstIndex } from './util/lists.js';
 

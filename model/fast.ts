@@ -7,14 +7,21 @@
  * The highest value index represents "any". The leader sends it instead of a value, and no acceptor
  * votes for it.
  */
-import type { AcceptorMachine, AcceptorState } from './acceptor.js';
-import { referenceAcceptor } from './acceptor.js';
+
+import { type AcceptorMachine, type AcceptorState, referenceAcceptor } from './acceptor.js';
 import type { Guard } from './guard.js';
-import type { Leader, ProposalContext } from './leader.js';
-import { acceptorsThatPromised, referenceLeader, someQuorum } from './leader.js';
-import { distinct } from './learner.js';
-import type { AcceptorSet, FastBallots, Quorums } from './quorum.js';
 import {
+  type Leader,
+  type ProposalContext,
+  acceptorsThatPromised,
+  referenceLeader,
+  someQuorum,
+} from './leader.js';
+import { distinct } from './learner.js';
+import {
+  type AcceptorSet,
+  type FastBallots,
+  type Quorums,
   includesQuorum,
   isFastIn,
   majorities,
@@ -25,10 +32,8 @@ import {
   sizeOf,
   spareAcceptorCount,
 } from './quorum.js';
-import type { Synod } from './synod.js';
-import { fastAnyValue, synod } from './synod.js';
-import type { Ballot, Names, Value, Vote } from './types.js';
-import { NO_BALLOT, PLAIN_NAMES } from './types.js';
+import { type Synod, fastAnyValue, synod } from './synod.js';
+import { type Ballot, type Names, type Value, type Vote, NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
  * Creates a Fast Paxos acceptor. The `allowsRevote` option injects a bug (mutant F3): the acceptor

@@ -2,18 +2,18 @@
  * Checks that no finished mutant, property or rule lacks its generated files, documentation or
  * examples. A failure names the command to run or the file to edit.
  */
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ruleEntries } from '../src/trace-generator/rule-entries.js';
 import { storedTraces } from '../src/testing/stored.nodejs.js';
+import { ruleEntries } from '../src/trace-generator/rule-entries.js';
 import { smallestBounds } from './mutants/known-lengths.js';
 import type { Mutant } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
 import { RULES_BEHIND } from './properties/derivation.js';
 import { PROPERTIES } from './properties/invariants.js';
 import type { Property } from './properties/properties.js';
-import type { Rule } from './rules/rules.js';
-import { RULES } from './rules/rules.js';
+import { type Rule, RULES } from './rules/rules.js';
 
 const readSpec = (name: string): string =>
   readFileSync(new URL(`../spec/${name}`, import.meta.url), 'utf8');

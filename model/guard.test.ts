@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Guard } from './guard.js';
-import { allows, blockedBy, without } from './guard.js';
+import { type Guard, allows, blockedBy, without } from './guard.js';
 
 /** Creates a guard over numbers in which conjunct i holds if bit i is set. */
 const bitGuard = (width: number): Guard<number> =>

@@ -2,8 +2,8 @@
  * A guard is a conjunction of named conditions, so a false guard can report which condition failed.
  * Every protocol rule is defined once, as a guard in `model/`.
  */
-import type { Names } from './types.js';
-import { PLAIN_NAMES } from './types.js';
+
+import { type Names, PLAIN_NAMES } from './types.js';
 
 /**
  * One condition of a guard. `formula` is its text as in the paper, `holds` evaluates it, and

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Justification } from './justification.js';
-import { hasJustification, withoutPromise, withVote } from './justification.js';
 import { blockedBy } from './guard.js';
+import { type Justification, hasJustification, withoutPromise, withVote } from './justification.js';
 import { majorities } from './quorum.js';
 
 const quorums = majorities(3);

@@ -4,10 +4,9 @@
  * that could have done so, and removes an acceptor when a logged event rules out its promise. The
  * proposal is invalid once the remaining acceptors contain no quorum.
  */
-import type { Guard } from './guard.js';
-import { allows } from './guard.js';
-import type { AcceptorSet, Quorums } from './quorum.js';
-import { formatAcceptors, includesQuorum } from './quorum.js';
+
+import { type Guard, allows } from './guard.js';
+import { type AcceptorSet, type Quorums, formatAcceptors, includesQuorum } from './quorum.js';
 import type { Ballot, Vote } from './types.js';
 
 /**

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockedBy } from './guard.js';
 import { EMPTY_HISTORY, addReply } from './history.js';
-import type { ProposalContext } from './leader.js';
 import {
+  type ProposalContext,
   adoptsHighest,
   promisesForBallot,
   proposable,

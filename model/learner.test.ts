@@ -1,11 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { History } from './history.js';
-import { EMPTY_HISTORY, addReply } from './history.js';
-import type { MessageHistory } from './learner.js';
-import { chosenValues, chosenVotes, referenceLearner, votersOf, votesCast } from './learner.js';
-import type { Quorums } from './quorum.js';
-import { flexible, majorities } from './quorum.js';
+import { type History, EMPTY_HISTORY, addReply } from './history.js';
+import {
+  type MessageHistory,
+  chosenValues,
+  chosenVotes,
+  referenceLearner,
+  votersOf,
+  votesCast,
+} from './learner.js';
+import { type Quorums, flexible, majorities } from './quorum.js';
 import type { Vote } from './types.js';
 
 const [x, y] = [0, 1];

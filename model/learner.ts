@@ -3,10 +3,15 @@
  * decided. The model has no learner steps: a learner's decisions are computed from the messages
  * sent so far.
  */
-import type { History } from './history.js';
-import { votedFor } from './history.js';
-import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
-import { includesQuorum, quorumsIn } from './quorum.js';
+
+import { type History, votedFor } from './history.js';
+import {
+  type AcceptorSet,
+  type ObservedVotes,
+  type Quorums,
+  includesQuorum,
+  quorumsIn,
+} from './quorum.js';
 import type { Value, Vote } from './types.js';
 
 /** All proposals and acceptor replies sent so far, with the quorums needed to interpret them. */

@@ -8,14 +8,20 @@
  * synod.ts are applied per slot (see slots.ts). This file defines only the behaviour that spans
  * slots, which the Multi-Paxos mutants replace.
  */
-import type { AcceptorMachine } from './acceptor.js';
-import { mayPromise, mayVote } from './acceptor.js';
+
+import { type AcceptorMachine, mayPromise, mayVote } from './acceptor.js';
 import { allows } from './guard.js';
 import { slotOf, valuesInSlot } from './slots.js';
-import type { Synod } from './synod.js';
-import { synod } from './synod.js';
-import type { Ballot, Names, Slots, Value, Vote } from './types.js';
-import { NO_BALLOT, PLAIN_NAMES } from './types.js';
+import { type Synod, synod } from './synod.js';
+import {
+  type Ballot,
+  type Names,
+  type Slots,
+  type Value,
+  type Vote,
+  NO_BALLOT,
+  PLAIN_NAMES,
+} from './types.js';
 
 /** The acceptor's highest vote in each slot. */
 export type VotesInSlots = readonly (Vote | null)[];

@@ -3,8 +3,15 @@
  * quorum (votes). Majorities are the usual choice but not the only one (Howard, Malkhi and
  * Spiegelman, "Flexible Paxos", 2016).
  */
-import { PLAIN_NAMES } from './types.js';
-import type { AcceptorIndex, Ballot, Names, Value, Vote } from './types.js';
+
+import {
+  PLAIN_NAMES,
+  type AcceptorIndex,
+  type Ballot,
+  type Names,
+  type Value,
+  type Vote,
+} from './types.js';
 
 /** A set of acceptors: bit a is set if acceptor a is in it. */
 export type AcceptorSet = number;

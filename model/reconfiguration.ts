@@ -7,19 +7,24 @@
  * The acceptors are those of log.ts and need not know the membership. This file defines how the
  * quorums of each slot are determined; each mutant replaces one part of that.
  */
-import type { Configuration } from './configuration.js';
-import { configurationInForce } from './configuration.js';
+
+import { type Configuration, configurationInForce } from './configuration.js';
 import type { Conjunct } from './guard.js';
-import type { Leader, ProposalContext } from './leader.js';
-import { promisesForBallot, referenceLeader } from './leader.js';
+import { type Leader, type ProposalContext, promisesForBallot, referenceLeader } from './leader.js';
 import { distinct, tally } from './learner.js';
 import { log } from './log.js';
-import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
-import { formatAcceptors, includesQuorum, setsOfSize, sizeOf } from './quorum.js';
+import {
+  type AcceptorSet,
+  type ObservedVotes,
+  type Quorums,
+  formatAcceptors,
+  includesQuorum,
+  setsOfSize,
+  sizeOf,
+} from './quorum.js';
 import { promisesIn, slotOf, slotsOf, valuesInSlot } from './slots.js';
 import type { Synod } from './synod.js';
-import type { PromiseMessage, Slots, Value } from './types.js';
-import { NO_BALLOT, PLAIN_NAMES } from './types.js';
+import { type PromiseMessage, type Slots, type Value, NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /** The initial members, and the members after a reconfiguration is chosen. */
 export interface Members {

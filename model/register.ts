@@ -7,20 +7,19 @@
  * whose value it was derived from. Value 2 in ballot 3 means ballot 3's change applied to ballot
  * 2's value. Origin 0 is the initial value.
  */
-import type { Adopts, Leader } from './leader.js';
+
 import {
+  type Adopts,
+  type Leader,
   acceptGuard,
   quorumOfPhase1,
   referenceLeader,
   reportedVotes,
   someQuorumAdopts,
 } from './leader.js';
-import type { Learner } from './learner.js';
-import { chosenVotes, distinct } from './learner.js';
-import type { Synod } from './synod.js';
-import { synod } from './synod.js';
-import type { Ballot, Names, Vote } from './types.js';
-import { NO_BALLOT, PLAIN_NAMES } from './types.js';
+import { type Learner, chosenVotes, distinct } from './learner.js';
+import { type Synod, synod } from './synod.js';
+import { type Ballot, type Names, type Vote, NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
  * The adoption rule for registers: the new value derives from the highest reported vote, or from

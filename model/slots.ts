@@ -3,10 +3,18 @@
  * v. Votes, promises and histories therefore keep their single-decree types, and the functions here
  * project them onto one slot.
  */
+
 import type { History } from './history.js';
 import type { ProposalContext } from './leader.js';
-import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './types.js';
-import { compareReplies } from './types.js';
+import {
+  type Names,
+  type PromiseMessage,
+  type Reply,
+  type Slots,
+  type Value,
+  type Vote,
+  compareReplies,
+} from './types.js';
 
 export const valuesInSlot = ({ values, slots = 1 }: Slots): number => values / slots;
 /** Returns the 0-based slot of a value. */

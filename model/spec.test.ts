@@ -1,11 +1,12 @@
 /** Checks that the normative pages state the model's rules and invariants. */
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { CONSENSUS_INVARIANTS } from './refinement/consensus.js';
-import { PROPERTIES } from './properties/invariants.js';
 import { referenceLeader } from './leader.js';
-import { RULES } from './rules/rules.js';
+import { PROPERTIES } from './properties/invariants.js';
+import { CONSENSUS_INVARIANTS } from './refinement/consensus.js';
 import { VOTING_INVARIANTS } from './refinement/voting.js';
+import { RULES } from './rules/rules.js';
 
 const root = new URL('..', import.meta.url);
 const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');

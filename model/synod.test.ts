@@ -1,8 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { highestPromise } from './history.js';
-import type { Action, Cluster, Synod } from './synod.js';
+import { chosenValues } from './learner.js';
 import {
+  type Action,
+  type Cluster,
+  type Synod,
   actionsOf,
   blockers,
   initialCluster,
@@ -12,7 +15,6 @@ import {
   synod,
   take,
 } from './synod.js';
-import { chosenValues } from './learner.js';
 
 const protocol = synod(3, 2, 2);
 const run = (actions: readonly Action[], model: Synod = protocol): Cluster =>

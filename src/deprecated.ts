@@ -2,9 +2,10 @@
  * Names that `paxcheck` exported before it was split into three entry points. They keep working, and
  * editors mark them as deprecated.
  */
-import * as model from './model.js';
+
 import * as numbers from './base/base.js';
 import * as temp from './base/temp-error.js';
+import * as model from './model.js';
 import * as text from './report/text/run.js';
 import type * as wire from './trace/wire/wire.js';
 

@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { type DriveOptions, driveCommandLine } from '../../src/drive/drive.js';
 import { bundled } from '../../src/testing/bundled.mjs';
-import type { DriveOptions } from '../../src/drive/drive.js';
-import { driveCommandLine } from '../../src/drive/drive.js';
 
 const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const subjectCommand = (name: string, ...args: string[]): string[] => [

@@ -5,6 +5,7 @@
 //   FILE...    Runs only these test files.
 //   --find     Only reports whether Chromium is available.
 //   --picture  Runs no tests; retakes the screenshots in README.md and docs/guides/teaching.md.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** Checks the built-in map `etcd-raft` on traces that the unmodified library writes. */
+
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

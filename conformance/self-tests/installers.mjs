@@ -1,4 +1,5 @@
 // Installs third-party packages beside their adapters in conformance/adapters, at locked versions.
+
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -4,8 +4,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LineBuffer, escapeLineSeparators } from '../../src/drive/adapter/line-buffer.js';
-import type { DriveOptions } from '../../src/drive/drive.js';
-import { driveCommandLine } from '../../src/drive/drive.js';
+import { type DriveOptions, driveCommandLine } from '../../src/drive/drive.js';
 import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 import { OTHER_LOCALE_ENV } from './hosts/locale.js';
 

@@ -1,4 +1,5 @@
 /** Runs `paxcheck drive --maelstrom` from the command line, on the example node and broken nodes. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';

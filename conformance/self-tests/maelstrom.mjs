@@ -2,6 +2,7 @@
 // its correct version. It takes many minutes and depends on real timing, so CI does not run it.
 //
 //   node conformance/self-tests/maelstrom.mjs [--jobs N] [--seeds N] [--first-seed N] [correct | BUG]...
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

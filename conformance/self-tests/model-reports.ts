@@ -1,4 +1,5 @@
 /** Explores a node model, and returns its text report, its JSON and what the page reads of that. */
+
 import type { Protocol } from '../../model/protocol.js';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { exploreJson } from '../../src/report/explore/explore-json.js';

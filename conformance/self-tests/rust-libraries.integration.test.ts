@@ -2,6 +2,7 @@
  * Checks the `full` runs of TiKV's Raft and of OmniPaxos, which add membership changes, snapshots
  * and, for Raft, reads and replies to the runs in whole-logs.integration.test.ts.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -10,8 +11,7 @@ import { checkAll, readTraces } from '../../src/index.js';
 import { conformsWhenRotated } from './erasure/rotated-runs.js';
 import { expectNoFalseVerdict } from './erasure/windows/expectations.js';
 import { RUST_SOURCES } from './erasure/windows/sources.js';
-import type { LogEvent } from './testing/whole-log-faults.js';
-import { FAULTS } from './testing/whole-log-faults.js';
+import { type LogEvent, FAULTS } from './testing/whole-log-faults.js';
 
 const SEEDS = [1, 2, 3, 4, 5];
 const MAX_PLANTINGS_PER_FAULT = 3;

@@ -10,8 +10,8 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
-import { CLI_MAIN } from '../../src/testing/cli.js';
 import { initProject as writeStarter } from '../../src/cli/init/init.js';
+import { CLI_MAIN } from '../../src/testing/cli.js';
 import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 import { paxosTrace, traceFolder } from '../starters/typescript/paxos-trace.js';
 

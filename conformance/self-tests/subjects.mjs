@@ -3,6 +3,7 @@
 // skipped with the reason.
 //
 //   --install    Only installs.
+
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { SUBJECTS, install } from './installers.mjs';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { DriveOptions } from '../../src/drive/drive.js';
 import {
+  type DriveOptions,
   driveClusterCommand,
   driveCommandLine,
   driveRoleCommandLine,

@@ -2,6 +2,7 @@
  * Checks traces of real implementations of protocols such as Raft, in which a new leader adopts an
  * entire log. Each seed gives a run with message loss, crashes and elections.
  */
+
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkAll, readTraces } from '../../src/index.js';

@@ -1,4 +1,5 @@
 /** Stores a model acceptor's state as JSON in the folder that `drive` assigns to it. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';

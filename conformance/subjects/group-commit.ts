@@ -2,8 +2,9 @@
  * An acceptor with group commit. It keeps receiving requests while a disk write is pending, and
  * answers all of them when the write completes.
  */
-import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
+
 import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
+import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 
 interface State {
   readonly promised: number;

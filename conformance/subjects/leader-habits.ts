@@ -2,8 +2,9 @@
  * Hand-written leader variants, as subclasses of one correct leader. They differ in what they
  * persist, how long they wait and which replies they trust.
  */
-import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
+
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
+import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import type { NamedNodeModule } from './remembering.js';
 
 interface Vote {

@@ -1,6 +1,7 @@
 /** Hand-written learner variants. They differ in which votes they keep and how they count them. */
-import type { DriveReply } from '../../src/trace/wire/wire.js';
+
 import type { NodeModule } from '../../src/drive/adapter/module/module.js';
+import type { DriveReply } from '../../src/trace/wire/wire.js';
 import type { NamedNodeModule } from './remembering.js';
 
 interface Vote {

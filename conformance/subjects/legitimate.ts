@@ -2,15 +2,19 @@
  * Correct acceptors, each showing one of the legitimate variations listed in spec/synod.md. None
  * may be reported as unsafe.
  */
-import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
-import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
-import { referenceAcceptor } from '../../model/acceptor.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../model/acceptor.js';
+import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
 import type {
   AcceptorModule,
   LocalAcceptor,
   Released,
 } from '../../src/drive/adapter/module/module.js';
-import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
+import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 import { groupCommit } from './group-commit.js';
 import { mutantModule } from './mutant.js';
 

@@ -2,10 +2,13 @@
  * A correct Multi-Paxos node. By default it keeps one promise for all slots and fills gaps in the
  * replicated log with no-ops. log-designs.ts lists its other designs.
  */
-import type { InitCommand } from '../../src/trace/wire/wire.js';
-import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
+
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
+import type { InitCommand } from '../../src/trace/wire/wire.js';
 import type { LogDesign } from './log-designs.js';
 import { BaseNode } from './nodes/base.js';
 

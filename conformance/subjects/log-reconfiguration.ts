@@ -2,11 +2,11 @@
  * Lets the node of log-node.ts change its members, as in "Paxos Made Simple": a change is a value in
  * the log, and takes effect ALPHA slots later. All nodes vote and learn, but only members count.
  */
+
 import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
 import type { LogBug } from './log-designs.js';
-import type { Configuration, Message, Report } from './log-node.js';
-import { LogNode, logModule } from './log-node.js';
+import { type Configuration, type Message, type Report, LogNode, logModule } from './log-node.js';
 
 const ALPHA = 2;
 const MIN_MEMBERS = 2;

@@ -2,6 +2,7 @@
  * A correct acceptor behind an adapter that violates the driver protocol in a selectable way, such
  * as `misbehave.ts --as hang`. `--mark` tags its processes so that tests can find them.
  */
+
 import { spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { createInterface } from 'node:readline';

@@ -2,26 +2,25 @@
  * Exposes a leader from the Paxos model, correct or mutant, as an implementation under test. Tests
  * use it to verify that the leader test suite detects the known bugs.
  */
-import type { History } from '../../model/history.js';
-import type { Leader } from '../../model/leader.js';
-import type { MessageHistory } from '../../model/learner.js';
-import type { Quorums } from '../../model/quorum.js';
+
+import { type History, EMPTY_HISTORY, addReply } from '../../model/history.js';
+import { type Leader, proposable, referenceLeader, reportedVotes } from '../../model/leader.js';
+import { type MessageHistory, referenceLearner } from '../../model/learner.js';
+import { type Quorums, majorities } from '../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../model/types.js';
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../src/drive/adapter/module/model-acceptor.js';
+import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
+import { BallotNumbering, LEADER_IDS } from '../../src/drive/leader-learner/scenario/ballots.js';
+import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
 import type {
   BallotToken,
   DriveAnnouncement,
   DriveReply,
   InitCommand,
 } from '../../src/trace/wire/wire.js';
-import { EMPTY_HISTORY, addReply } from '../../model/history.js';
-import { proposable, referenceLeader, reportedVotes } from '../../model/leader.js';
-import { referenceLearner } from '../../model/learner.js';
-import { majorities } from '../../model/quorum.js';
-import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
-import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import { BallotNumbering, LEADER_IDS } from '../../src/drive/leader-learner/scenario/ballots.js';
-import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
 
 export interface ModelLeaderOptions {
   readonly name?: string;

@@ -2,16 +2,15 @@
  * Exposes a learner from the Paxos model, correct or mutant, as an implementation under test. The
  * learner receives only votes, and infers from them which values were proposed.
  */
-import type { History } from '../../model/history.js';
-import type { Learner, MessageHistory } from '../../model/learner.js';
-import type { Value, Vote } from '../../model/types.js';
-import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
-import { EMPTY_HISTORY, addReply } from '../../model/history.js';
-import { referenceLearner } from '../../model/learner.js';
+
+import { type History, EMPTY_HISTORY, addReply } from '../../model/history.js';
+import { type Learner, type MessageHistory, referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
+import type { Value, Vote } from '../../model/types.js';
 import type { Announced, LocalLearner, NodeModule } from '../../src/drive/adapter/module/module.js';
 import { BallotNumbering } from '../../src/drive/leader-learner/scenario/ballots.js';
 import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
+import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 
 export const modelLearner = (
   learner: Learner = referenceLearner,

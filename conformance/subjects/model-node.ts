@@ -2,24 +2,22 @@
  * A complete node built from the model's acceptor, leader and learner, either the reference ones or
  * a mutant's. It uses its own message format.
  */
-import type { AcceptorMachine } from '../../model/acceptor.js';
-import type { History } from '../../model/history.js';
-import type { Leader } from '../../model/leader.js';
-import type { Learner, MessageHistory } from '../../model/learner.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../model/acceptor.js';
+import { type History, EMPTY_HISTORY, addReply } from '../../model/history.js';
+import { type Leader, proposable, referenceLeader } from '../../model/leader.js';
+import { type Learner, type MessageHistory, referenceLearner } from '../../model/learner.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
-import type { Quorums } from '../../model/quorum.js';
-import type { Ballot, Reply, Value, Vote } from '../../model/types.js';
-import type { InitCommand } from '../../src/trace/wire/wire.js';
-import { referenceAcceptor } from '../../model/acceptor.js';
-import { EMPTY_HISTORY, addReply } from '../../model/history.js';
-import { proposable, referenceLeader } from '../../model/leader.js';
-import { referenceLearner } from '../../model/learner.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
-import { majorities } from '../../model/quorum.js';
-import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
+import { type Quorums, majorities } from '../../model/quorum.js';
+import type { Ballot, Reply, Value, Vote } from '../../model/types.js';
+import {
+  createMemoryStore,
+  type StateStore,
+} from '../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
+import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
+import type { InitCommand } from '../../src/trace/wire/wire.js';
 import { BaseNode } from './nodes/base.js';
 
 type Message =

@@ -4,16 +4,17 @@
  * at-once|persist|never` sets when that step runs. `--ballots pair` selects ballots that are
  * (counter, leader) pairs.
  */
+
 import { parseArgs } from 'node:util';
 import { mutantNamed } from '../../model/mutants/mutants.js';
-import { fileStore } from './file-store.js';
-import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
-import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
-import type {
-  ModelAcceptorOptions,
-  InternalStepTiming,
+import {
+  modelAcceptor,
+  type ModelAcceptorOptions,
+  type InternalStepTiming,
 } from '../../src/drive/adapter/module/model-acceptor.js';
+import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
 import { isEntryScript, serve } from '../../src/drive/adapter/module/serve.js';
+import { fileStore } from './file-store.js';
 
 /**
  * Sets, for specific mutants, when the acceptor performs deferred work such as a disk write. Mutant

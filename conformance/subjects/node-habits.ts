@@ -2,8 +2,9 @@
  * Correct complete nodes, each showing one of the legitimate variations listed in spec/synod.md.
  * None may be reported as unsafe.
  */
-import type { InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../src/trace/wire/wire.js';
+
 import type { Effects, LocalNode, NodeModule } from '../../src/drive/adapter/module/node.js';
+import type { InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../src/trace/wire/wire.js';
 import { logModule } from './log-node.js';
 import { modelNode } from './model-node.js';
 import { nodeModule } from './node.js';

@@ -2,13 +2,19 @@
  * Faulty acceptors whose bugs appear only after specific, rare input sequences, which a superficial
  * test suite would miss.
  */
-import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../model/acceptor.js';
 import type { Vote } from '../../model/types.js';
-import type { DriveReply, DriveRequest } from '../../src/trace/wire/wire.js';
-import { referenceAcceptor } from '../../model/acceptor.js';
+import {
+  type ModelAcceptorOptions,
+  modelAcceptor,
+} from '../../src/drive/adapter/module/model-acceptor.js';
 import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
-import type { ModelAcceptorOptions } from '../../src/drive/adapter/module/model-acceptor.js';
-import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
+import type { DriveReply, DriveRequest } from '../../src/trace/wire/wire.js';
 
 type Machine<S> = AcceptorMachine<S>;
 

@@ -2,9 +2,10 @@
  * Acceptors that differ only in how they store or compare ballots and values. Tests that use only
  * ballots 1 to 3 and short values do not reveal their bugs.
  */
-import type { DriveRequest } from '../../src/trace/wire/wire.js';
-import type { AcceptorModule } from '../../src/drive/drive.js';
+
 import { counterOf } from '../../src/drive/adapter/module/token-text.js';
+import type { AcceptorModule } from '../../src/drive/drive.js';
+import type { DriveRequest } from '../../src/trace/wire/wire.js';
 
 type Token = DriveRequest['ballot'];
 

@@ -1,4 +1,5 @@
 /** Roles that keep text records in files, and are correct unless a fault garbles the files. */
+
 import type { AcceptorModule, NodeModule } from '../../src/drive/adapter/module/module.js';
 
 export type StorageFault =

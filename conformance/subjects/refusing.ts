@@ -1,4 +1,5 @@
 /** Safe acceptors that refuse requests, for a while or for ever. They test the progress checks. */
+
 import type { AcceptorModule, Released } from '../../src/drive/adapter/module/module.js';
 import type { DriveRequest } from '../../src/trace/wire/wire.js';
 

@@ -2,8 +2,9 @@
  * Leaders that carry state from one ballot to the next. Only a sequence of several ballots reveals
  * their behaviour.
  */
-import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
+
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
+import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 
 /**
  * A value that the leader could propose: a reported vote, or the client's request, which is given

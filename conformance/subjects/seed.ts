@@ -3,6 +3,7 @@
  * promised and accepted ballots start at 0, its refusals carry no ballot, and a vote does not raise
  * its promise. It can be imported as a module or run as an adapter.
  */
+
 import type { AcceptorModule, LocalAcceptor } from '../../src/drive/adapter/module/module.js';
 import { isEntryScript, serve } from '../../src/drive/adapter/module/serve.js';
 

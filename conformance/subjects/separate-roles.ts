@@ -3,10 +3,13 @@
  * A client asks one leader at a time. That leader starts a ballot for each request, counts the votes,
  * and tells the learners. Every profile but `multi` uses only the first slot.
  */
+
 import type { ClientOperation } from '../../src/drive/adapter/module/in-process.js';
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
-import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
 import type { InitCommand, Role } from '../../src/trace/wire/wire.js';
 import { BaseNode } from './nodes/base.js';
 

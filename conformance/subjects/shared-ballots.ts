@@ -1,4 +1,5 @@
 /** Nodes whose leaders all count 1, 2, 3 and so compete for ballots, with two faulty variants. */
+
 import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
 
 /**

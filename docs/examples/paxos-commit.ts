@@ -15,8 +15,7 @@
  * Left out, as in the specification: the BeginCommit and Prepare messages, the registrar, leader
  * election, crashes, and the optimizations that save messages.
  */
-import { nodeProtocol } from 'paxcheck/model';
-import type { NodeEnvelope, NodeGroup, NodeOutcome } from 'paxcheck/model';
+import { nodeProtocol, type NodeEnvelope, type NodeGroup, type NodeOutcome } from 'paxcheck/model';
 
 type Value = 'prepared' | 'aborted';
 type ManagerState = Value | 'working' | 'committed';

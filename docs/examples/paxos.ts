@@ -1,7 +1,6 @@
 // Single-decree Paxos for any number of acceptors. Each ballot has a proposer, which may choose
 // any value that the promises allow. Check it with --reduce.
-import { nodeProtocol } from 'paxcheck/model';
-import type { NodeEnvelope, NodeGroup } from 'paxcheck/model';
+import { nodeProtocol, type NodeEnvelope, type NodeGroup } from 'paxcheck/model';
 
 type Vote = { ballot: number; value: number };
 type Message =

@@ -3,16 +3,14 @@
  * or a tombstone, and an acceptor deletes its vote whenever the guard allows. Every request can be
  * delivered at any time after it is sent, so prepares need no step.
  */
+
 import { mayPromise, mayVote } from '../acceptor.js';
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+import { type Guard, allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import { includesQuorum, majorities, membersOf, setOf } from '../quorum.js';
-import type { Ballot } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type Ballot, NO_BALLOT } from '../types.js';
 import { replaceAt } from '../util/lists.js';
-import type { DeletionContext } from './guard.js';
-import { mayDeleteVote } from './guard.js';
+import { type DeletionContext, mayDeleteVote } from './guard.js';
 
 /** The initial value, which is also the value of a tombstone. */
 const EMPTY = 0;

@@ -2,9 +2,9 @@
  * When an acceptor of a register may delete its vote. The acceptor then reports no vote, which
  * leaders read as the initial value from before all ballots, so no older value may outrank it.
  */
+
 import type { Guard } from '../guard.js';
-import type { Ballot } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type Ballot, NO_BALLOT } from '../types.js';
 
 /** A promise for `ballot` that reported a value, not a tombstone, from ballot `reported`. */
 export interface ValueReport {

@@ -1,8 +1,7 @@
 /** Bugs in the deletion of a register's key. Each changes one condition of `mayDeleteVote`. */
-import type { Guard } from '../guard.js';
-import { without } from '../guard.js';
-import type { DeletionContext } from './guard.js';
-import { laggingAcceptors, mayDeleteVote } from './guard.js';
+
+import { type Guard, without } from '../guard.js';
+import { type DeletionContext, laggingAcceptors, mayDeleteVote } from './guard.js';
 
 export interface DeletionMutant {
   readonly id: string;

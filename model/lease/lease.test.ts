@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
-import type { Leases } from './lease.js';
-import { leaseProtocol } from './lease.js';
+import { type Leases, leaseProtocol } from './lease.js';
 import { LEASE_MUTANTS } from './mutants.js';
 
 const leases = (time: number, slots: number): Leases => ({

@@ -7,8 +7,8 @@
  * included, so every majority that excludes the holder contains a granter. Safety rests on
  * `LeaseWithinGrant`: the holder stops reading before the granter lets other nodes decide.
  */
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+
+import { type Guard, allows } from '../guard.js';
 import type { ProtocolProperty, Protocol, ProtocolStep } from '../protocol.js';
 
 /** A clock reading or a duration. */

@@ -1,4 +1,5 @@
 /** Lease mutants, each of which replaces one rule of the reference. */
+
 import type { LeaseRules } from './lease.js';
 
 export const LEASE_MUTANTS = {

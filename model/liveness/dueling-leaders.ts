@@ -6,14 +6,18 @@
  * after every step. This leaves finitely many states, and a cycle among them represents an infinite
  * run. Messages of a ballot that its leader has abandoned are treated as lost.
  */
+
 import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
 import { EMPTY_HISTORY } from '../history.js';
-import type { Leader } from '../leader.js';
-import { proposable } from '../leader.js';
-import type { AcceptorSet, Quorums } from '../quorum.js';
-import { includesQuorum, setOf } from '../quorum.js';
-import type { AcceptorIndex, Ballot, PromiseMessage, Value } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type Leader, proposable } from '../leader.js';
+import { type AcceptorSet, type Quorums, includesQuorum, setOf } from '../quorum.js';
+import {
+  type AcceptorIndex,
+  type Ballot,
+  type PromiseMessage,
+  type Value,
+  NO_BALLOT,
+} from '../types.js';
 
 /** A leader's retry policy after its ballot is refused. */
 export interface RetryPolicy {

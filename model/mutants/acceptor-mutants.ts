@@ -2,20 +2,21 @@
  * Deliberately buggy acceptors (mutants). Ids that start with A are logic bugs, and ids that start
  * with D are durability bugs. Each mutant changes one aspect of the correct acceptor.
  */
-import type { AcceptContext, AcceptorMachine, AcceptorState, PrepareContext } from '../acceptor.js';
+
 import {
+  type AcceptContext,
+  type AcceptorMachine,
+  type AcceptorState,
+  type PrepareContext,
   acceptorMachine,
   mayPromise,
   mayVote,
   referenceAcceptor,
   referenceParts,
 } from '../acceptor.js';
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
-import type { Mutant } from './mutant.js';
-import { acceptorWith, isOwnBallot } from './mutant.js';
-import type { Ballot, Vote } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type Guard, allows } from '../guard.js';
+import { type Ballot, type Vote, NO_BALLOT } from '../types.js';
+import { type Mutant, acceptorWith, isOwnBallot } from './mutant.js';
 
 const lastVoteBallot = (state: AcceptorState): Ballot => state.vote?.ballot ?? NO_BALLOT;
 

@@ -2,13 +2,13 @@
  * The bounds that expose each mutant's bug. The defaults of `paxcheck explore --mutant`, `paxcheck
  * mutants --run` and the recorded results all come from this table.
  */
+
 import { DELETION_MUTANTS } from '../deletion/mutants.js';
 import { REPLICA_MUTANTS } from '../replica/mutants.js';
 import { SERVICE_MUTANTS } from '../replica/service-mutants.js';
 import { MEMBERSHIP_MUTANTS } from '../whole-log/membership-mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../whole-log/mutants.js';
-import type { WholeServiceMutant } from '../whole-log/service/mutants.js';
-import { WHOLE_SERVICE_MUTANTS } from '../whole-log/service/mutants.js';
+import { type WholeServiceMutant, WHOLE_SERVICE_MUTANTS } from '../whole-log/service/mutants.js';
 import { BALLOTS_OF_FAST_MUTANTS } from './fast-mutants.js';
 import { smallestBounds } from './known-lengths.js';
 import { BALLOTS_OF_LOG_MUTANTS } from './log-mutants.js';

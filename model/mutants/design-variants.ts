@@ -2,8 +2,8 @@
  * Safe designs that change phase 1, each with an unsafe twin. `explore --mutant` finds them by
  * id. They have no inductive proofs and no TLA+ modules, so the main catalogue does not list them.
  */
-import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
-import { referenceAcceptor } from '../acceptor.js';
+
+import { type AcceptorMachine, type AcceptorState, referenceAcceptor } from '../acceptor.js';
 import { referenceLeader } from '../leader.js';
 import { endingPhase1Early, isConclusive, promiseOfChosen } from '../rules/report-rules.js';
 import type { Mutant } from './mutant.js';

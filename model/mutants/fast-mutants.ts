@@ -1,9 +1,9 @@
 /** Fast Paxos mutants. The smallest cluster that exposes the bug differs from mutant to mutant. */
+
 import { isFinished } from '../draft.js';
 import { fastAcceptor, fastLeader, fastPaxos, fastQuorums } from '../fast.js';
+import { type ProposalContext, reportedVotes } from '../leader.js';
 import { distinct } from '../learner.js';
-import type { ProposalContext } from '../leader.js';
-import { reportedVotes } from '../leader.js';
 import { majorities } from '../quorum.js';
 import type { Synod } from '../synod.js';
 import type { Mutant } from './mutant.js';

@@ -4,6 +4,7 @@
  * The model checker is tested against these numbers. A new mutant needs no row here, because
  * `npm run generate` measures it.
  */
+
 import { MEASURED_LENGTHS } from './measured.js';
 import type { KnownLength } from './mutant.js';
 

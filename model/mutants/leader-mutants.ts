@@ -2,10 +2,13 @@
  * Deliberately buggy variants (mutants) of the leader, the quorums and the learner. Their ids start
  * with P, Q and L respectively.
  */
+
 import { without } from '../guard.js';
 import { highestVote } from '../history.js';
-import type { Adopts, IsQuorum, Leader } from '../leader.js';
 import {
+  type Adopts,
+  type IsQuorum,
+  type Leader,
   acceptGuard,
   adoptsHighest,
   promisesForBallot,
@@ -14,11 +17,17 @@ import {
   reportedVotes,
   someQuorumAdopts,
 } from '../leader.js';
-import type { Learner, MessageHistory } from '../learner.js';
-import { chosenValues, chosenVotes, distinct, votesCast } from '../learner.js';
-import type { Mutant } from './mutant.js';
+import {
+  type Learner,
+  type MessageHistory,
+  chosenValues,
+  chosenVotes,
+  distinct,
+  votesCast,
+} from '../learner.js';
 import { flexible, includesQuorum, setOf } from '../quorum.js';
 import type { Ballot, PromiseMessage, Value } from '../types.js';
+import type { Mutant } from './mutant.js';
 
 const leaderMutant = (
   id: string,

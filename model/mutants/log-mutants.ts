@@ -3,21 +3,17 @@
  * M11 and M14) are in `model/replica`. M12, which exceeds the reconfiguration window, is in
  * reconfiguration-mutants.ts.
  */
-import { isFinished } from '../draft.js';
+
 import type { AcceptorMachine } from '../acceptor.js';
-import type { Leader, ProposalContext } from '../leader.js';
-import { reportedVotes, referenceLeader } from '../leader.js';
-import type { Learner } from '../learner.js';
-import { distinct } from '../learner.js';
-import type { LogParts } from '../log.js';
-import { log, logAcceptor, trimmingAcceptor } from '../log.js';
+import { isFinished } from '../draft.js';
+import { type Leader, type ProposalContext, reportedVotes, referenceLeader } from '../leader.js';
+import { type Learner, distinct } from '../learner.js';
+import { type LogParts, log, logAcceptor, trimmingAcceptor } from '../log.js';
 import { includesQuorum, setOf } from '../quorum.js';
 import { slotOf, valuesInSlot } from '../slots.js';
 import type { Synod } from '../synod.js';
-import type { PromiseMessage, Slots, Vote } from '../types.js';
-import { NO_BALLOT } from '../types.js';
-import type { Mutant } from './mutant.js';
-import { unsafeMutant } from './mutant.js';
+import { type PromiseMessage, type Slots, type Vote, NO_BALLOT } from '../types.js';
+import { type Mutant, unsafeMutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {
   /**

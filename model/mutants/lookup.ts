@@ -1,4 +1,5 @@
 /** Looks up mutants by protocol and id. An id such as A1 can name a mutant in several protocols. */
+
 import { DESIGN_VARIANTS } from './design-variants.js';
 import { FAST_MUTANTS } from './fast-mutants.js';
 import { LOG_MUTANTS, logMutantNamed } from './log-mutants.js';

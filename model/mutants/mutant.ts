@@ -2,14 +2,19 @@
  * Defines a mutant: a copy of the correct protocol with one deliberate change, such as a known bug,
  * together with the expected effect of that change.
  */
-import type { AcceptorMachine, AcceptorParts, AcceptorState } from '../acceptor.js';
-import { acceptorMachine, referenceParts } from '../acceptor.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorParts,
+  type AcceptorState,
+  acceptorMachine,
+  referenceParts,
+} from '../acceptor.js';
 import type { Leader } from '../leader.js';
 import type { Learner } from '../learner.js';
 import type { Quorums } from '../quorum.js';
+import { type Synod, synod } from '../synod.js';
 import type { Ballot } from '../types.js';
-import type { Synod } from '../synod.js';
-import { synod } from '../synod.js';
 
 export interface Mutant {
   /** The id used in docs/reference/bugs.md. Ids are never reused. */

@@ -2,11 +2,10 @@
  * The catalogue of single-decree mutants from docs/reference/bugs.md, and of the safe variants that must
  * never be reported as unsafe.
  */
-import type { AcceptorState } from '../acceptor.js';
-import { mayPromise, referenceAcceptor } from '../acceptor.js';
+
+import { type AcceptorState, mayPromise, referenceAcceptor } from '../acceptor.js';
 import { isFinished } from '../draft.js';
-import type { Mutant } from './mutant.js';
-import { acceptorWith } from './mutant.js';
+import { NO_BALLOT } from '../types.js';
 import { ACCEPTOR_MUTANTS, DURABILITY_MUTANTS } from './acceptor-mutants.js';
 import {
   LEADER_MUTANTS,
@@ -14,7 +13,7 @@ import {
   LOWEST_BALLOT_WITHOUT_PHASE1,
   QUORUM_MUTANTS,
 } from './leader-mutants.js';
-import { NO_BALLOT } from '../types.js';
+import { type Mutant, acceptorWith } from './mutant.js';
 
 const highestBallotOf = ({ promised, vote }: AcceptorState): number =>
   Math.max(promised, vote?.ballot ?? NO_BALLOT);

@@ -1,17 +1,17 @@
 /** Mutants of Multi-Paxos with reconfiguration. */
+
 import { isFinished } from '../draft.js';
-import { setsOfSize, sizeOf } from '../quorum.js';
 import type { ProposalContext } from '../leader.js';
-import type { ReconfigurationParts } from '../reconfiguration.js';
+import { setsOfSize, sizeOf } from '../quorum.js';
 import {
+  type ReconfigurationParts,
   configurationsInForce,
   quorumsKnownToLeader,
   reconfiguration,
   reconfiguringLeader,
 } from '../reconfiguration.js';
 import type { Synod } from '../synod.js';
-import type { Mutant } from './mutant.js';
-import { unsafeMutant } from './mutant.js';
+import { type Mutant, unsafeMutant } from './mutant.js';
 
 export interface ReconfigurationMutant extends Mutant {
   /** The buggy components that replace those of the correct reconfiguration model. */

@@ -7,12 +7,16 @@
  * with the wrong ballot. The exception is A9 (a promise reports its vote with the wrong ballot),
  * which has its own register version.
  */
-import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
-import { acceptorMachine, referenceAcceptor, referenceParts } from '../acceptor.js';
-import type { Adopts } from '../leader.js';
-import { referenceLeader, reportedVotes } from '../leader.js';
-import type { Learner } from '../learner.js';
-import { distinct } from '../learner.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  acceptorMachine,
+  referenceAcceptor,
+  referenceParts,
+} from '../acceptor.js';
+import { type Adopts, referenceLeader, reportedVotes } from '../leader.js';
+import { type Learner, distinct } from '../learner.js';
 import { membersOf } from '../quorum.js';
 import {
   derivesFromHighest,
@@ -22,11 +26,9 @@ import {
   registerLearner,
 } from '../register.js';
 import type { Synod } from '../synod.js';
-import type { Ballot } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type Ballot, NO_BALLOT } from '../types.js';
 import { THREE_BALLOT_IDS } from './measured.js';
-import type { Mutant } from './mutant.js';
-import { acceptorWith, synodWith } from './mutant.js';
+import { type Mutant, acceptorWith, synodWith } from './mutant.js';
 import { MUTANTS } from './mutants.js';
 
 const lastVoteBallot = ({ vote }: AcceptorState): Ballot => vote?.ballot ?? NO_BALLOT;

@@ -3,11 +3,18 @@
  * ballots 1 and 2 stand for two leaders that both drew the number 1, ballots 3 and 4 for the number
  * 2, and so on. Acceptors and leaders compare only those numbers.
  */
-import type { AcceptorMachine, AcceptorState, PrepareContext } from '../acceptor.js';
-import { mayPromise, mayVote } from '../acceptor.js';
-import type { Guard } from '../guard.js';
-import type { Adopts, Leader } from '../leader.js';
+
 import {
+  type AcceptorMachine,
+  type AcceptorState,
+  type PrepareContext,
+  mayPromise,
+  mayVote,
+} from '../acceptor.js';
+import type { Guard } from '../guard.js';
+import {
+  type Adopts,
+  type Leader,
   acceptGuard,
   adoptsHighest,
   quorumOfPhase1,
@@ -15,8 +22,7 @@ import {
   someQuorumAdopts,
 } from '../leader.js';
 import type { Ballot } from '../types.js';
-import type { Mutant } from './mutant.js';
-import { acceptorWith } from './mutant.js';
+import { type Mutant, acceptorWith } from './mutant.js';
 import { mayPromiseAgain } from './mutants.js';
 
 export const sharedNumberOf = (ballot: Ballot): Ballot => Math.ceil(ballot / 2);

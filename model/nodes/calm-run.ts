@@ -8,9 +8,9 @@
  * as possible while it waits.
  * A calm run fails if it ends, if it goes on fairly for ever, or if it exceeds the spare of a bound.
  */
+
 import type { RecoverableProperty } from '../protocol.js';
-import type { Cluster, ClusterNode } from './cluster.js';
-import { assertFields, refuse } from './cluster.js';
+import { type Cluster, type ClusterNode, assertFields, refuse } from './cluster.js';
 import { literalOf } from './text.js';
 
 export function timersOf({ nodes }: Cluster, property: RecoverableProperty<never>): string[] {

@@ -1,4 +1,5 @@
 /** Validates a node model. A misspelt field would otherwise remove behaviour, and hide its bugs. */
+
 import { SearchBounds } from './search-bounds.js';
 import { isObjectLiteral, literalOf } from './text.js';
 import type { NodeContext, NodeGroup, NodeModel, NodeNetwork } from './types.js';

@@ -1,7 +1,7 @@
 /** The symmetries of a node model. The search verifies them like any that a user declares. */
+
 import type { Cluster, ClusterNode } from './cluster.js';
-import { withEnvelope } from './network.js';
-import type { Inbox } from './network.js';
+import { withEnvelope, type Inbox } from './network.js';
 import { isObjectLiteral } from './text.js';
 import type { NodeEnvelope, NodeState } from './types.js';
 

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { SequentialSpecification } from './linearizable.js';
-import { linearizable } from './linearizable.js';
+import { type SequentialSpecification, linearizable } from './linearizable.js';
 
 type Specification = SequentialSpecification<string, string, string>;
 type Call = { op: string; start: number; end: number; result?: string | null };

@@ -6,6 +6,7 @@
  * order. It hides none either: each client has a channel of its own, with one call or result on it,
  * and the search includes the runs in which those arrive at once.
  */
+
 import { assertFields, refuse } from './cluster.js';
 import { isObjectLiteral, literalOf } from './text.js';
 import type { NodeOutcome } from './types.js';

@@ -1,8 +1,7 @@
 /** The steps of one node. They depend only on its local state and its inbox. */
-import { assertFields, refuse } from './cluster.js';
-import type { Cluster, ClusterNode } from './cluster.js';
-import { networkEvents } from './network.js';
-import type { Inbox } from './network.js';
+
+import { assertFields, refuse, type Cluster, type ClusterNode } from './cluster.js';
+import { networkEvents, type Inbox } from './network.js';
 import type { NodeAction, NodeContext, NodeEnvelope, NodeOutcomes } from './types.js';
 
 export interface LocalStep {

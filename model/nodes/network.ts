@@ -1,4 +1,5 @@
 /** How the network stores and delivers the messages for one node. */
+
 import { literalOf } from './text.js';
 import type { NodeEnvelope, NodeNetwork } from './types.js';
 

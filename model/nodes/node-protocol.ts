@@ -1,11 +1,9 @@
 /** Turns nodes and messages into a `Protocol`. This code defines what a node model means. */
+
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { clusterOf } from './cluster.js';
-import type { Cluster, ClusterNode } from './cluster.js';
-import { exchangesOf } from './exchanges.js';
-import type { ClusterState } from './exchanges.js';
-import { crashSteps, localSteps } from './local-steps.js';
-import type { LocalStep } from './local-steps.js';
+import { clusterOf, type Cluster, type ClusterNode } from './cluster.js';
+import { exchangesOf, type ClusterState } from './exchanges.js';
+import { crashSteps, localSteps, type LocalStep } from './local-steps.js';
 import { withEnvelope } from './network.js';
 import { describeNodeAction } from './text.js';
 import type { NodeAction, NodeContext, NodeModel, NodeState } from './types.js';

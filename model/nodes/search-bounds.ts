@@ -1,4 +1,5 @@
 /** Evaluates `within` and `choose`, which mark the limits that only keep a search finite. */
+
 import { literalOf } from './text.js';
 import type { NodeContext } from './types.js';
 

@@ -1,4 +1,5 @@
 /** The text form of messages and actions. */
+
 import type { NodeAction } from './types.js';
 
 /** Also accepts an object without a prototype, or from another realm. */

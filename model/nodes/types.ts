@@ -1,4 +1,5 @@
 /** The types of a model that is written as nodes and messages. See `nodeProtocol`. */
+
 import type { ProtocolProperty } from '../protocol.js';
 
 /** A message for one node, or for each of several nodes. */

@@ -2,10 +2,10 @@
  * Validity for a cluster in which a faulty node has introduced a value that no client requested. The
  * `Validity` invariant is too weak there, because a correct leader may adopt and propose that value.
  */
+
 import { chosenValues } from '../learner.js';
 import { messageHistoryOf } from '../synod.js';
-import type { Value } from '../types.js';
-import { PLAIN_NAMES } from '../types.js';
+import { type Value, PLAIN_NAMES } from '../types.js';
 import type { StateInvariant } from './properties.js';
 
 export const chosenWasRequested = (isRequested: (value: Value) => boolean): StateInvariant => ({

@@ -3,6 +3,7 @@
  * from agreement down to the behaviour of acceptors and leaders. Also lists the rules on which each
  * property in `invariants.ts` depends.
  */
+
 import type { PropertyDescription } from './properties.js';
 
 export interface DerivationStep extends PropertyDescription {

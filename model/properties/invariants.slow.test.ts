@@ -1,12 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_HISTORY, addReply } from '../history.js';
+import { flexible, grid, majorities, setOf } from '../quorum.js';
+import {
+  type Cluster,
+  type Synod,
+  type Transition,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+  synod,
+  take,
+} from '../synod.js';
+import type { Reply, Vote } from '../types.js';
 import { CONSENSUS, PROPERTIES, propertyNamed, safeAt } from './invariants.js';
 import { liveSets } from './possibility.js';
 import type { Possibility, StateInvariant, StepInvariant } from './properties.js';
-import { flexible, grid, majorities, setOf } from '../quorum.js';
-import type { Cluster, Synod, Transition } from '../synod.js';
-import { initialCluster, messageHistoryOf, successors, synod, take } from '../synod.js';
-import type { Reply, Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });

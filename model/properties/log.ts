@@ -1,10 +1,9 @@
 /** Lifts single-decree properties to Multi-Paxos by checking them in every slot. */
+
 import { referenceLearner } from '../learner.js';
 import { historyIn, namesIn, repliesIn, slotOf, slotsOf, valuesInSlot, votesIn } from '../slots.js';
-import type { Cluster, Synod, Transition } from '../synod.js';
-import { messageHistoryOf } from '../synod.js';
-import type { Slots } from '../types.js';
-import { PLAIN_NAMES } from '../types.js';
+import { type Cluster, type Synod, type Transition, messageHistoryOf } from '../synod.js';
+import { type Slots, PLAIN_NAMES } from '../types.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
 
 const acceptorsInSlot = (

@@ -3,6 +3,7 @@
  * need not verify them again. The record holds the functions themselves: a copy of the protocol with
  * another step function, property or exchange is not covered.
  */
+
 import type { Protocol } from '../protocol.js';
 
 /** Maps a protocol's `next` to the exchanges and `holds` functions that belong to it. */

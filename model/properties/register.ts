@@ -4,16 +4,14 @@
  * that was never chosen. As in single-decree Paxos, the weaker properties are lemmas for the main
  * safety property and fail in shorter runs.
  */
-import { cannotVoteAt } from '../history.js';
+
 import { SET } from '../bit-register.js';
-import type { MessageHistory } from '../learner.js';
-import { chosenVotes, distinct } from '../learner.js';
+import { cannotVoteAt } from '../history.js';
+import { type MessageHistory, chosenVotes, distinct } from '../learner.js';
 import { includesQuorum, setOf } from '../quorum.js';
 import { lineageOf } from '../register.js';
-import type { Cluster, Synod } from '../synod.js';
-import { messageHistoryOf } from '../synod.js';
-import type { Ballot, Names, Vote } from '../types.js';
-import { NO_BALLOT, PLAIN_NAMES } from '../types.js';
+import { type Cluster, type Synod, messageHistoryOf } from '../synod.js';
+import { type Ballot, type Names, type Vote, NO_BALLOT, PLAIN_NAMES } from '../types.js';
 import type { StateInvariant } from './properties.js';
 
 const chosenBallots = (messages: MessageHistory): Ballot[] =>

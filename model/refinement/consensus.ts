@@ -3,8 +3,8 @@
  * most abstract of three levels: Voting.tla implements it with votes, and Paxos.tla with messages.
  * `refinement.ts` defines the refinement mappings between the levels.
  */
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+
+import { type Guard, allows } from '../guard.js';
 import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
 import type { Names, Value } from '../types.js';

@@ -1,10 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { explore } from '../../src/index.js';
+import { chosenValues } from '../learner.js';
 import { synodWith } from '../mutants/mutant.js';
 import { mutantNamed } from '../mutants/mutants.js';
+import { safeAt } from '../properties/invariants.js';
 import { majorities } from '../quorum.js';
-import type { MappedStep } from './refinement.js';
 import {
+  type Cluster,
+  type Synod,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+  synod,
+} from '../synod.js';
+import {
+  type MappedStep,
   asConsensus,
   asVoting,
   consensusStep,
@@ -12,12 +22,14 @@ import {
   votingOf,
   votingStep,
 } from './refinement.js';
-import { safeAt } from '../properties/invariants.js';
-import { chosenValues } from '../learner.js';
-import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, messageHistoryOf, successors, synod } from '../synod.js';
-import type { Voting, VotingState } from './voting.js';
-import { initialVoting, isSafeAt, takeVoting, votingSuccessors } from './voting.js';
+import {
+  type Voting,
+  type VotingState,
+  initialVoting,
+  isSafeAt,
+  takeVoting,
+  votingSuccessors,
+} from './voting.js';
 
 type Bounds = readonly [acceptors: number, ballots: number, values: number, states: number];
 

@@ -4,16 +4,19 @@
  * abstract counterpart. A protocol is safe if every step maps or stutters. The converse is false: a
  * leader may safely skip phase 1 in the lowest ballot, but Voting has no such step.
  */
-import type { Consensus, ConsensusAction } from './consensus.js';
-import { mayChoose } from './consensus.js';
-import type { FailedConjunct } from '../guard.js';
-import { blockedBy } from '../guard.js';
+
+import { type FailedConjunct, blockedBy } from '../guard.js';
 import { maxBal } from '../history.js';
 import type { Cluster, Synod } from '../synod.js';
-import type { Voting, VotingAction, VotingState } from './voting.js';
-import { chosenByVotes, guardedVoting } from './voting.js';
-import type { AcceptorIndex, Vote } from '../types.js';
-import { sameVote } from '../types.js';
+import { type AcceptorIndex, type Vote, sameVote } from '../types.js';
+import { type Consensus, type ConsensusAction, mayChoose } from './consensus.js';
+import {
+  type Voting,
+  type VotingAction,
+  type VotingState,
+  chosenByVotes,
+  guardedVoting,
+} from './voting.js';
 
 /**
  * The result of mapping a step to the next more abstract specification. If that specification does

@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { allows, blockedBy } from '../guard.js';
+import { flexible, majorities } from '../quorum.js';
+import type { Vote } from '../types.js';
 import {
   choose,
   CONSENSUS_INVARIANTS,
@@ -6,10 +9,9 @@ import {
   initialConsensus,
   mayChoose,
 } from './consensus.js';
-import { allows, blockedBy } from '../guard.js';
-import { flexible, majorities } from '../quorum.js';
-import type { Voting, VotingState } from './voting.js';
 import {
+  type Voting,
+  type VotingState,
   chosenByVotes,
   initialVoting,
   isSafeAt,
@@ -19,7 +21,6 @@ import {
   VOTING_INVARIANTS,
   votingSuccessors,
 } from './voting.js';
-import type { Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const votingOf = (acceptors: number, ballots: number, values: number): Voting => ({

@@ -4,14 +4,21 @@
  * the messages of Paxos exist to establish it. `voting.slow.test.ts` compares the number of reachable
  * states with TLC's.
  */
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+
+import { type Guard, allows } from '../guard.js';
 import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
-import type { AcceptorSet, Quorums } from '../quorum.js';
-import { includesQuorum, membersOf, setOf } from '../quorum.js';
-import type { AcceptorIndex, Ballot, Names, Value, Vote } from '../types.js';
-import { NO_BALLOT, sameVote, showVote } from '../types.js';
+import { type AcceptorSet, type Quorums, includesQuorum, membersOf, setOf } from '../quorum.js';
+import {
+  type AcceptorIndex,
+  type Ballot,
+  type Names,
+  type Value,
+  type Vote,
+  NO_BALLOT,
+  sameVote,
+  showVote,
+} from '../types.js';
 import { range } from '../util/lists.js';
 
 export interface Voting {

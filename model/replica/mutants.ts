@@ -1,4 +1,5 @@
 /** Mutants of a replica that executes a replicated log. */
+
 import type { ReplicaParts } from './replica.js';
 
 export interface ReplicaMutant {

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { REPLICA_MUTANTS } from './mutants.js';
-import type { Replicas } from './replica.js';
-import { replicas, withInterchangeableNodes } from './replica.js';
+import { type Replicas, replicas, withInterchangeableNodes } from './replica.js';
 
 it('nodes execute in order, through snapshots and restarts (2 nodes, 3 slots) [applied-in-order]', () => {
   expect(exploreProtocol(replicas(2, 3))).toMatchObject({ verdict: 'conforms', complete: true });

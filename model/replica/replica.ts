@@ -3,11 +3,12 @@
  * them in slot order, take snapshots, and catch up from other replicas' snapshots. Agreement within
  * a slot is checked by log.ts, so here a slot number stands for its chosen command.
  */
+
 import { allows } from '../guard.js';
-import type { Protocol, ProtocolStep } from '../protocol.js';
 import { withProvenSymmetry } from '../properties/proven-symmetry.js';
-import { swapWithNext } from '../util/lists.js';
+import type { Protocol, ProtocolStep } from '../protocol.js';
 import { appliedInOrder } from '../rules/log-rules.js';
+import { swapWithNext } from '../util/lists.js';
 
 /**
  * The slots executed so far, in execution order, and the next slot to execute. Slots count from 1.

@@ -1,4 +1,5 @@
 /** Mutants of the service in service.ts. Each violates one rule about commands or replies. */
+
 import type { SERVICE_INVARIANTS } from './service-properties.js';
 import type { ServiceParts } from './service.js';
 

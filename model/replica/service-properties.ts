@@ -1,9 +1,14 @@
 /** The properties of the model in service.ts. Each invariant applies the guard of one rule. */
+
 import { allows } from '../guard.js';
 import type { ProtocolProperty } from '../protocol.js';
 import { failedHasNoEffect, replyIsChosen, writeFollowsReply } from '../rules/client-rules.js';
-import type { RequestId } from '../rules/command-rules.js';
-import { batchIsWhole, executedOnce, sameCommands } from '../rules/command-rules.js';
+import {
+  type RequestId,
+  batchIsWhole,
+  executedOnce,
+  sameCommands,
+} from '../rules/command-rules.js';
 import { snapshotIsChosen } from '../rules/log-rules.js';
 import type { Batch, Service, ServiceAction, ServiceMachine } from './service-state.js';
 

@@ -1,4 +1,5 @@
 /** The states and actions of the model in service.ts. */
+
 import type { CommandStep } from '../rules/command-rules.js';
 
 /** Requests, in order. The empty batch is the no-op. */

@@ -7,9 +7,11 @@
  * any number of slots. Sending a request is no step of its own: it begins as late as it can, just
  * before it is proposed. Requests and slots count from 1.
  */
+
 import { allows } from '../guard.js';
-import type { Protocol, ProtocolStep } from '../protocol.js';
 import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import type { Protocol, ProtocolStep } from '../protocol.js';
+import { executedOnce } from '../rules/command-rules.js';
 import { replaceAt, swapWithNext } from '../util/lists.js';
 import { serviceProperties } from './service-properties.js';
 import type {
@@ -20,7 +22,6 @@ import type {
   ServiceMachine,
   ServiceNode,
 } from './service-state.js';
-import { executedOnce } from '../rules/command-rules.js';
 
 export interface ServiceBounds {
   readonly nodes: number;

@@ -1,15 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { explore } from '../../src/index.js';
-import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
-import { mayVote, referenceAcceptor } from '../acceptor.js';
-import { allows, blockedBy, without } from '../guard.js';
-import type { Guard } from '../guard.js';
-import type { History } from '../history.js';
-import { EMPTY_HISTORY, addReply } from '../history.js';
-import { propertyNamed } from '../properties/invariants.js';
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  mayVote,
+  referenceAcceptor,
+} from '../acceptor.js';
+import { allows, blockedBy, without, type Guard } from '../guard.js';
+import { type History, EMPTY_HISTORY, addReply } from '../history.js';
 import { referenceLeader } from '../leader.js';
 import { acceptorWith } from '../mutants/mutant.js';
+import { propertyNamed } from '../properties/invariants.js';
 import type { StateInvariant } from '../properties/properties.js';
+import {
+  type Cluster,
+  type Synod,
+  actionsOf,
+  initialCluster,
+  isEnabled,
+  synod,
+  take,
+} from '../synod.js';
+import type { Reply, Vote } from '../types.js';
 import {
   oneVotePerBallot,
   promiseKept,
@@ -19,9 +31,6 @@ import {
   voteHasProposal,
   voteMonotone,
 } from './acceptor-rules.js';
-import type { Cluster, Synod } from '../synod.js';
-import { actionsOf, initialCluster, isEnabled, synod, take } from '../synod.js';
-import type { Reply, Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });

@@ -4,14 +4,27 @@
  * The monotonicity rules describe the reference acceptor but are not needed for safety. The model
  * checker, the trace checker and the test suites all use these rules.
  */
-import type { AcceptorState } from '../acceptor.js';
-import { mayPromise, mayVote } from '../acceptor.js';
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
-import type { History } from '../history.js';
-import { hasVote, highestPromise, highestVote, highestVoteBelow } from '../history.js';
-import type { Ballot, Names, PromiseMessage, Reply, Value, Vote } from '../types.js';
-import { NO_BALLOT, sameVote, showVote } from '../types.js';
+
+import { type AcceptorState, mayPromise, mayVote } from '../acceptor.js';
+import { type Guard, allows } from '../guard.js';
+import {
+  type History,
+  hasVote,
+  highestPromise,
+  highestVote,
+  highestVoteBelow,
+} from '../history.js';
+import {
+  type Ballot,
+  type Names,
+  type PromiseMessage,
+  type Reply,
+  type Value,
+  type Vote,
+  NO_BALLOT,
+  sameVote,
+  showVote,
+} from '../types.js';
 
 /** A vote, together with the messages that the acceptor sent before casting it. */
 export interface VoteContext {

@@ -4,6 +4,7 @@
  *
  * The rows are kept apart from rules.ts so that a bundle can name rules without including them.
  */
+
 import type { PaxosRuleId } from './rules.js';
 
 /** The kinds of trace event that rules depend on; spec/trace-format.md defines them. */

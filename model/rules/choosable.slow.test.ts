@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { choosableAt, createObstacleFinder } from './choosable.js';
-import { noneOtherChoosableAt } from '../properties/invariants.js';
 import { chosenVotes } from '../learner.js';
-import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, messageHistoryOf, successors, synod } from '../synod.js';
+import { noneOtherChoosableAt } from '../properties/invariants.js';
 import { flexible } from '../quorum.js';
 import { register } from '../register.js';
+import {
+  type Cluster,
+  type Synod,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+  synod,
+} from '../synod.js';
+import { choosableAt, createObstacleFinder } from './choosable.js';
 
 /** Returns all reachable states of a small cluster. */
 function reachableStates(protocol: Synod): Cluster[] {

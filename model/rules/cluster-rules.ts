@@ -1,12 +1,18 @@
 /**
  * The rules that involve more than one node: ballot ownership, decisions and quorum intersection.
  */
+
 import { fastQuorumsIntersect } from '../fast.js';
 import type { Guard } from '../guard.js';
-import type { Tally } from '../learner.js';
-import { distinct } from '../learner.js';
-import type { AcceptorSet, Quorums } from '../quorum.js';
-import { disjointQuorums, includesQuorum, membersOf, quorumsIn } from '../quorum.js';
+import { type Tally, distinct } from '../learner.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  disjointQuorums,
+  includesQuorum,
+  membersOf,
+  quorumsIn,
+} from '../quorum.js';
 import type { Ballot, Names, Value } from '../types.js';
 
 /** A ballot belongs to the node that opened it first. Nodes are identified by arbitrary names. */

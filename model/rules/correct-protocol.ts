@@ -2,18 +2,21 @@
  * Builds the protocol model that is used to test whether a rule violation can lead to disagreement.
  * The model may start in a faulty state, but every node behaves correctly from then on.
  */
-import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
-import { acceptorMachine, mayVote, referenceParts } from '../acceptor.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  acceptorMachine,
+  mayVote,
+  referenceParts,
+} from '../acceptor.js';
 import { fastAcceptor, fastLeader } from '../fast.js';
-import type { Leader } from '../leader.js';
-import { referenceLeader } from '../leader.js';
+import { type Leader, referenceLeader } from '../leader.js';
 import { chosenValues, distinct } from '../learner.js';
 import type { Quorums } from '../quorum.js';
+import { type Synod, synod } from '../synod.js';
+import { type Value, sameVote } from '../types.js';
 import { mustAdopt, proposesRequestedValue } from './requested-values.js';
-import type { Synod } from '../synod.js';
-import { synod } from '../synod.js';
-import type { Value } from '../types.js';
-import { sameVote } from '../types.js';
 
 /** The size of the model in which a counterexample is searched for. */
 export interface SearchBounds {

@@ -2,6 +2,7 @@
  * The part of `validity` that looks inside a value: what is decided is what the clients sent. It
  * applies only if values hold their commands verbatim, and not as digests.
  */
+
 import type { Guard } from '../guard.js';
 
 /** Commands are given as JSON text. */

@@ -2,6 +2,7 @@
  * The cases in which a run departs from textbook Paxos, but is allowed. A bug can look the same, so
  * each needs its reason in the trace or a declaration, and a pass names those that it used.
  */
+
 import type { RuleId } from './rules.js';
 
 interface Exception {

@@ -1,6 +1,6 @@
 /** Everything that a report can name as a finding, apart from the model's properties. */
-import type { Rule } from './rules.js';
-import { EVERY_RULE } from './rules.js';
+
+import { type Rule, EVERY_RULE } from './rules.js';
 
 export interface FindingKind extends Pick<Rule, 'id' | 'sentence'> {
   /** What such a finding means for the user. */

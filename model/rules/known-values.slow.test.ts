@@ -2,15 +2,16 @@
  * Model-checks the exceptions for leaders. The engine's leaders see only their own ballot, so this
  * test enumerates the states itself, and lets every leader know every message.
  */
+
 import { describe, expect, it } from 'vitest';
 import { fastPaxos } from '../fast.js';
 import { allows, without } from '../guard.js';
-import type { Leader, LeaderKnowledge } from '../leader.js';
-import { exceptWhen, lenientLeader } from '../leader.js';
+import { type Leader, type LeaderKnowledge, exceptWhen, lenientLeader } from '../leader.js';
 import { chosenValues, tally } from '../learner.js';
 import { flexible } from '../quorum.js';
-import type { Cluster, Synod } from '../synod.js';
 import {
+  type Cluster,
+  type Synod,
   actionsOf,
   fastAnyValue,
   initialCluster,

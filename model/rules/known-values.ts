@@ -3,15 +3,19 @@
  * the promises of the current ballot, but a leader may know from other ballots that its value is
  * safe. known-values.slow.test.ts model-checks both exceptions.
  */
+
 import { lenientFastLeader } from '../fast.js';
-import type { Guard } from '../guard.js';
-import { allows, without } from '../guard.js';
-import type { Leader, LeaderKnowledge, ProposalContext } from '../leader.js';
-import { acceptorsThatPromised, exceptWhen, quorumOfPhase1 } from '../leader.js';
-import type { AcceptorSet } from '../quorum.js';
-import { includesQuorum, quorumsIn, setOf } from '../quorum.js';
-import type { Ballot, Vote } from '../types.js';
-import { NO_BALLOT, showVote } from '../types.js';
+import { type Guard, allows, without } from '../guard.js';
+import {
+  type Leader,
+  type LeaderKnowledge,
+  type ProposalContext,
+  acceptorsThatPromised,
+  exceptWhen,
+  quorumOfPhase1,
+} from '../leader.js';
+import { type AcceptorSet, includesQuorum, quorumsIn, setOf } from '../quorum.js';
+import { type Ballot, type Vote, NO_BALLOT, showVote } from '../types.js';
 import { isProposalOf } from './acceptor-rules.js';
 
 /** The leader is about to send accept(b, v), and remembers `earlier`, a proposal of ballot c. */

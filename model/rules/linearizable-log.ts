@@ -8,6 +8,7 @@
  * The trace must be in total order and have no blind spot. A pass lists each rule that lacks its
  * events as untested, and each answer that does not show its slot or its request as unjudged.
  */
+
 import type { RuleId } from './rules.js';
 
 export interface ClientGuarantee {

@@ -1,9 +1,9 @@
 /** The rules of a replicated log: applying slots in order, trimming, reads and configurations. */
+
 import type { Configuration } from '../configuration.js';
 import type { Guard } from '../guard.js';
 import { distinct } from '../learner.js';
-import type { AcceptorSet } from '../quorum.js';
-import { membersOf } from '../quorum.js';
+import { type AcceptorSet, membersOf } from '../quorum.js';
 import type { Names, Value } from '../types.js';
 
 /** A replica's state machine applies a value in a slot only if that value is chosen in the slot. */

@@ -4,8 +4,13 @@ import { REGISTER_MUTANTS, registerWith } from '../mutants/register-mutants.js';
 import { observedBallots } from '../properties/register.js';
 import { flexible, majorities } from '../quorum.js';
 import { lineageOf } from '../register.js';
-import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, messageHistoryOf, successors } from '../synod.js';
+import {
+  type Cluster,
+  type Synod,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+} from '../synod.js';
 import type { Ballot } from '../types.js';
 import { createObstacleFinder } from './choosable.js';
 import { findLosableUpdate } from './lost-updates.js';

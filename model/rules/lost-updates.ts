@@ -17,6 +17,7 @@
  * - If a2 and a3 are its quorum, it finds no vote and proposes origin 0. Choosing that value would
  *   lose update 1, so `findLosableUpdate` returns 1.
  */
+
 import type { Ballot, Vote } from '../types.js';
 import type { Obstacle } from './choosable.js';
 

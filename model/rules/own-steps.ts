@@ -3,6 +3,7 @@
  * ballot, and its own vote is its proposal, which must meet every rule for one. It may tell the
  * others later or never, just as the network may delay or lose a message, so no new run arises.
  */
+
 import type { Guard } from '../guard.js';
 
 export interface LeadershipContext {

@@ -2,9 +2,9 @@
  * The reports that are enough on their own for a leader to propose a value: a value that is already
  * chosen, and a vote in the ballot just before the promised one.
  */
+
 import type { Guard } from '../guard.js';
-import type { Leader, ProposalContext } from '../leader.js';
-import { exceptWhen } from '../leader.js';
+import { type Leader, type ProposalContext, exceptWhen } from '../leader.js';
 import type { Ballot, PromiseMessage, Value } from '../types.js';
 
 /** Part of rule S2 of spec/synod.md: a promise may report a chosen value instead of a vote. */

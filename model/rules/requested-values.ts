@@ -1,9 +1,8 @@
 /** A correct leader invents no value: it proposes a client's value, or adopts a reported one. */
+
 import type { Guard } from '../guard.js';
-import type { ProposalContext } from '../leader.js';
-import { adoptionCases } from '../leader.js';
-import type { Value } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type ProposalContext, adoptionCases } from '../leader.js';
+import { type Value, NO_BALLOT } from '../types.js';
 
 /** `isAdopted` says which reported values the leader may take over. */
 export const proposesRequestedValue = (

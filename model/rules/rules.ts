@@ -4,10 +4,15 @@
  * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts. attributes.ts states which evidence
  * each rule depends on.
  */
+
 import { isFinished } from '../draft.js';
 import { SERVICE_RULES } from './service-rules.js';
-import type { WholeLogRuleId } from './whole-log-rules.js';
-import { DECIDED_INDEX_RULE, MEMBERSHIP_RULES, WHOLE_LOG_RULES } from './whole-log-rules.js';
+import {
+  type WholeLogRuleId,
+  DECIDED_INDEX_RULE,
+  MEMBERSHIP_RULES,
+  WHOLE_LOG_RULES,
+} from './whole-log-rules.js';
 
 /**
  * The consequence of violating a rule.

@@ -4,9 +4,9 @@
  * *stored entry* is exempt from the rules for votes, and counts toward no quorum. Fast Paxos and
  * registers have none. substitute-reports.slow.test.ts model-checks these guards.
  */
+
 import type { Guard } from '../guard.js';
-import type { Ballot, Value, Vote } from '../types.js';
-import { NO_BALLOT, sameVote, showVote } from '../types.js';
+import { type Ballot, type Value, type Vote, NO_BALLOT, sameVote, showVote } from '../types.js';
 
 /** The node stores the value v under ballot c. */
 export interface EntryContext {

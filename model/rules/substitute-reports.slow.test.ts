@@ -2,25 +2,20 @@
  * Model-checks the exceptions to rules S1 and S2. The engine's acceptors see only their own state,
  * so this test enumerates the states itself, and lets every node know every message.
  */
+
 import { describe, expect, it } from 'vitest';
-import type { Guard } from '../guard.js';
-import { allows, without } from '../guard.js';
-import type { History } from '../history.js';
-import { EMPTY_HISTORY, addReply, hasVote, highestVote, maxBal } from '../history.js';
-import type { Leader } from '../leader.js';
-import { lenientLeader, promisesForBallot, reportedVotes } from '../leader.js';
+import { type Guard, allows, without } from '../guard.js';
+import { type History, EMPTY_HISTORY, addReply, hasVote, highestVote, maxBal } from '../history.js';
+import { type Leader, lenientLeader, promisesForBallot, reportedVotes } from '../leader.js';
 import { distinct } from '../learner.js';
-import type { Quorums } from '../quorum.js';
-import { flexible, includesQuorum, majorities, setOf } from '../quorum.js';
-import type { Ballot, Reply, Value, Vote } from '../types.js';
-import { sameVote } from '../types.js';
+import { type Quorums, flexible, includesQuorum, majorities, setOf } from '../quorum.js';
+import { type Ballot, type Reply, type Value, type Vote, sameVote } from '../types.js';
 import { range } from '../util/lists.js';
 import { promiseReportsHighestVote } from './acceptor-rules.js';
 import { NO_KNOWLEDGE, usingKnownValues } from './known-values.js';
 import { endingPhase1Early, isConclusive } from './report-rules.js';
 import { showsStoredEntry, storesDecision, storesReport } from './stored-entries.js';
-import type { SubstituteContext } from './substitute-reports.js';
-import { keepsChosenVote, passesOnProposal } from './substitute-reports.js';
+import { type SubstituteContext, keepsChosenVote, passesOnProposal } from './substitute-reports.js';
 
 /**
  * Tells whether a node can have stored the entry by now. Only a report shows a stored entry, and no

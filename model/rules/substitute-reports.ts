@@ -4,13 +4,11 @@
  * its highest vote. A substitute is not a vote, and never helps to choose a value. Fast Paxos and
  * registers allow no substitutes. substitute-reports.slow.test.ts model-checks both exceptions.
  */
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+
+import { type Guard, allows } from '../guard.js';
 import { highestPromise, highestVoteBelow } from '../history.js';
-import type { Ballot, PromiseMessage, Vote } from '../types.js';
-import { sameVote, showVote } from '../types.js';
-import type { PromiseContext } from './acceptor-rules.js';
-import { promiseReportsHighestVote } from './acceptor-rules.js';
+import { type Ballot, type PromiseMessage, type Vote, sameVote, showVote } from '../types.js';
+import { type PromiseContext, promiseReportsHighestVote } from './acceptor-rules.js';
 
 /** The node promises ballot b, and reports the value v from ballot c. */
 export interface SubstituteContext extends PromiseContext {

@@ -2,11 +2,11 @@
  * Constraints on steps that are missing from a trace: what an acceptor's logged promises imply
  * about votes it may have cast before or after them.
  */
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+
+import { type Guard, allows } from '../guard.js';
 import { EMPTY_HISTORY } from '../history.js';
-import { hiddenVoteWasPossible } from './acceptor-rules.js';
 import type { PromiseMessage, Vote } from '../types.js';
+import { hiddenVoteWasPossible } from './acceptor-rules.js';
 
 /**
  * Returns true if the promise proves that the acceptor never casts the vote: the promise does not

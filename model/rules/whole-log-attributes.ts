@@ -2,6 +2,7 @@
  * States which evidence each rule depends on in a whole-log trace. A checker reports a finding as
  * definite only if the trace shows all of its sources completely.
  */
+
 import type { EvidenceKind } from './attributes.js';
 import type { RuleId } from './rules.js';
 import type { WholeLogRuleId } from './whole-log-rules.js';

@@ -6,8 +6,7 @@ import { highestVoteAmong } from '../history.js';
 import type { Protocol } from '../protocol.js';
 import type { Ballot, Value, Vote } from '../types.js';
 import { replaceAt } from '../util/lists.js';
-import type { ForgettingContext } from './guard.js';
-import { mayForgetVote } from './guard.js';
+import { type ForgettingContext, mayForgetVote } from './guard.js';
 
 interface Acceptor {
   readonly promised: Ballot;

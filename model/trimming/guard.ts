@@ -2,6 +2,7 @@
  * Trimming without a floor. The promise then looks as if the acceptor had never voted in the slot,
  * which is safe only if no leader can be misled. guard.slow.test.ts model-checks the condition.
  */
+
 import type { Guard } from '../guard.js';
 
 /** An acceptor's latest vote in a slot that it has since trimmed. `time` orders its votes. */

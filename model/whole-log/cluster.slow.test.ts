@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
-import type { WholeBounds, WholeState } from './cluster.js';
-import { wholeCluster } from './cluster.js';
+import { type WholeBounds, type WholeState, wholeCluster } from './cluster.js';
 import { WHOLE_LOG_MUTANTS } from './mutants.js';
 
 const SMALL_BOUNDS = { acceptors: 3, ballots: 2, length: 1 } as const;

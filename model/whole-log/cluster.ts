@@ -6,15 +6,23 @@
  * A step reuses every part of the state that it does not change, because the model checker skips
  * those parts.
  */
-import type { Protocol, ProtocolStep } from '../protocol.js';
+
 import { withProvenSymmetry } from '../properties/proven-symmetry.js';
-import { swapWithNext } from '../util/lists.js';
-import type { AcceptorSet, Quorums } from '../quorum.js';
-import { includesQuorum, majorities, membersOf, setsOfSize } from '../quorum.js';
-import type { Ballot } from '../types.js';
-import { NO_BALLOT } from '../types.js';
-import type { LogEnd, Stamp, WholeLog } from './whole-log.js';
+import type { Protocol, ProtocolStep } from '../protocol.js';
 import {
+  type AcceptorSet,
+  type Quorums,
+  includesQuorum,
+  majorities,
+  membersOf,
+  setsOfSize,
+} from '../quorum.js';
+import { type Ballot, NO_BALLOT } from '../types.js';
+import { swapWithNext } from '../util/lists.js';
+import {
+  type LogEnd,
+  type Stamp,
+  type WholeLog,
   arePrefixRelated,
   logPrefix,
   isLogPrefixOf,

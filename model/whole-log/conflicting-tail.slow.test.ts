@@ -1,10 +1,8 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import type { Protocol } from '../protocol.js';
-import type { WholeState } from './cluster.js';
-import { wholeCluster } from './cluster.js';
-import type { TailDrop } from './conflicting-tail.js';
-import { mayDropTail } from './conflicting-tail.js';
+import { type WholeState, wholeCluster } from './cluster.js';
+import { type TailDrop, mayDropTail } from './conflicting-tail.js';
 import { logPrefix } from './whole-log.js';
 
 /** Explores the whole-log model with a further step for each drop that `isAllowed` allows. */

@@ -4,9 +4,9 @@
  * node's votes can help to choose, so those all lie before the first conflict.
  * conflicting-tail.slow.test.ts checks agreement with this step.
  */
+
 import type { Ballot } from '../types.js';
-import type { WholeLog } from './whole-log.js';
-import { commonPrefixLength, endOf } from './whole-log.js';
+import { type WholeLog, commonPrefixLength, endOf } from './whole-log.js';
 
 export interface TailDrop {
   readonly log: WholeLog;

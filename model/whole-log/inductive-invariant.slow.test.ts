@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../src/base/random.js';
 import { majorities } from '../quorum.js';
-import type { WholeBounds, WholeState } from './cluster.js';
-import { chosenLogs, areLogsConsistent, wholeCluster } from './cluster.js';
+import {
+  type WholeBounds,
+  type WholeState,
+  chosenLogs,
+  areLogsConsistent,
+  wholeCluster,
+} from './cluster.js';
 import { holdsInductiveInvariant } from './inductive-invariant.js';
 
 const keyOf = ({ acceptors, leaders }: WholeState): string =>

@@ -4,11 +4,14 @@
  * rule was violated earlier. inductive-invariant.slow.test.ts checks that it holds initially, is
  * preserved by every correct step, and implies agreement.
  */
-import type { AcceptorSet } from '../quorum.js';
-import { includesQuorum, membersOf, setOf } from '../quorum.js';
+
+import { type AcceptorSet, includesQuorum, membersOf, setOf } from '../quorum.js';
 import type { Ballot } from '../types.js';
-import type { BallotLog, WholeLogAcceptor, WholeLogRules, WholeState } from './cluster.js';
 import {
+  type BallotLog,
+  type WholeLogAcceptor,
+  type WholeLogRules,
+  type WholeState,
   ballotOfLeader,
   chosenLogs,
   logEndOf,
@@ -16,8 +19,7 @@ import {
   longestQuorumPrefix,
   votedLengthIn,
 } from './cluster.js';
-import type { WholeLog } from './whole-log.js';
-import { logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole-log.js';
+import { type WholeLog, logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole-log.js';
 
 /**
  * Returns, for each acceptor, the length of the log prefix that it voted for in `ballot`, or

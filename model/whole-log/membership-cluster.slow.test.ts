@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { MEMBERSHIP_RULES } from '../rules/whole-log-rules.js';
-import type { MembershipBounds, MembershipState } from './membership-cluster.js';
-import { leaderIn, membershipCluster } from './membership-cluster.js';
+import {
+  type MembershipBounds,
+  type MembershipState,
+  leaderIn,
+  membershipCluster,
+} from './membership-cluster.js';
 import { MEMBERSHIP_MUTANTS } from './membership-mutants.js';
 
 const DESIGNS = [

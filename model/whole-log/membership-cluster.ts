@@ -10,19 +10,18 @@
  * In the last ballot, no election will read the followers' logs, and further votes only enable
  * commits. All followers therefore take that leader's log as part of each step.
  */
+
 import { configurationInForce } from '../configuration.js';
-import type { Guard } from '../guard.js';
-import { allows } from '../guard.js';
+import { type Guard, allows } from '../guard.js';
 import { withProvenSymmetry } from '../properties/proven-symmetry.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import type { AcceptorSet } from '../quorum.js';
-import { sizeOf } from '../quorum.js';
-import type { Ballot } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type AcceptorSet, sizeOf } from '../quorum.js';
+import { type Ballot, NO_BALLOT } from '../types.js';
 import { swapWithNext } from '../util/lists.js';
 import { longestQuorumPrefix } from './cluster.js';
-import type { Activation, Voters } from './membership.js';
 import {
+  type Activation,
+  type Voters,
   activationIsDue,
   activePosition,
   commitBeforeChange,
@@ -32,8 +31,7 @@ import {
   oneChangeAtATime,
   stopSignIsLast,
 } from './membership.js';
-import type { LogEnd, Stamp } from './whole-log.js';
-import { compareEnds } from './whole-log.js';
+import { type LogEnd, type Stamp, compareEnds } from './whole-log.js';
 
 /** The configuration that the entry at position `from` holds. The initial one has position 0. */
 export interface LoggedConfiguration {

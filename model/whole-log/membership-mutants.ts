@@ -1,4 +1,5 @@
 /** Bugs in membership changes. Each disables one rule and is named after that rule's id. */
+
 import type { MembershipBounds } from './membership-cluster.js';
 
 export interface MembershipMutant {

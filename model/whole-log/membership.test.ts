@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { allows, blockedBy } from '../guard.js';
 import { includesQuorum, majorities, sizeOf } from '../quorum.js';
-import type { Change } from './membership.js';
-import { commitBeforeChange, configurationsIntersect, majorityVoters } from './membership.js';
+import {
+  type Change,
+  commitBeforeChange,
+  configurationsIntersect,
+  majorityVoters,
+} from './membership.js';
 
 const NONEMPTY_SETS = Array.from({ length: 31 }, (_, index) => index + 1);
 

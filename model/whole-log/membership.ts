@@ -7,9 +7,16 @@
  * form a quorum within one change of each other, and make the quorums of such neighbors intersect.
  * A stop-sign (Sequence Paxos) instead ends one configuration before the next begins.
  */
+
 import type { Guard } from '../guard.js';
-import type { AcceptorSet, Quorums } from '../quorum.js';
-import { disjointQuorums, formatAcceptors, membersOf, sizeOf } from '../quorum.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  disjointQuorums,
+  formatAcceptors,
+  membersOf,
+  sizeOf,
+} from '../quorum.js';
 import type { Names } from '../types.js';
 
 /**

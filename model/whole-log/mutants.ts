@@ -2,6 +2,7 @@
  * Deliberately buggy variants of the Raft-like (whole-log) model. Each disables one rule and is
  * named after that rule's id.
  */
+
 import type { WholeBounds } from './cluster.js';
 
 export type WholeLogMutantId = NonNullable<WholeBounds['without']>;

@@ -7,11 +7,10 @@
  * Each ballot has one leader, whose log only grows. A ballot and a length therefore identify a log,
  * and logs can be compared without their contents.
  */
+
 import type { Guard } from '../guard.js';
-import type { AcceptorSet } from '../quorum.js';
-import { includesQuorum, membersOf } from '../quorum.js';
-import type { Ballot, Names } from '../types.js';
-import { NO_BALLOT } from '../types.js';
+import { type AcceptorSet, includesQuorum, membersOf } from '../quorum.js';
+import { type Ballot, type Names, NO_BALLOT } from '../types.js';
 
 /**
  * A replicated log without its commands. It records only the log's length and, for each ballot, the

@@ -2,6 +2,7 @@
  * The exit codes of every command (docs/reference/verdicts.md). The output formats ask this file
  * whether a result fails, so that a report cannot contradict the exit code.
  */
+
 import type { Verdict } from '../../model/rules/rules.js';
 
 /** The facts about a command, or about one of its results, that decide the exit code. */

@@ -3,6 +3,7 @@
  * files, which only cmd.exe can run. The package cross-spawn does not serve here: it lets a quote
  * and `&` in an argument start another command, and takes a file node.js for the program `node`.
  */
+
 import { statSync } from 'node:fs';
 import { win32 } from 'node:path';
 import { doubleQuote } from './shell.js';

@@ -1,4 +1,5 @@
 /** Finds the exports of a user's module, whichever module system it was written for. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from './objects.js';
 

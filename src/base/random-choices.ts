@@ -1,6 +1,6 @@
 /** The random choices of one simulated run. */
-import type { RandomNumbers } from './random.js';
-import { randomBelow, randomNumbers, shuffled } from './random.js';
+
+import { type RandomNumbers, randomBelow, randomNumbers, shuffled } from './random.js';
 
 export class RandomChoices {
   private readonly nextRandom: RandomNumbers;

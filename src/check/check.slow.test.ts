@@ -1,23 +1,22 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { RULES } from '../../model/rules/rules.js';
 import { chosenValues } from '../../model/learner.js';
 import { FAST_MUTANTS } from '../../model/mutants/fast-mutants.js';
 import { LOG_MUTANTS } from '../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
+import { RULES } from '../../model/rules/rules.js';
 import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
 import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
-import { coveringRuns } from '../trace-generator/coverage-entries.js';
+import { describeCheck } from '../report/check/check-report.js';
 import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
+import { coveringRuns } from '../trace-generator/coverage-entries.js';
 import { eventOf, eventsOf } from '../trace-generator/notation.js';
 import { ruleEntries } from '../trace-generator/rule-entries.js';
-import { describeCheck } from '../report/check/check-report.js';
-import type { Trace } from '../trace/trace.js';
-import { positionInTrace } from '../trace/trace.js';
+import { type Trace, positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check } from './testing/harness.js';
 import { MAX_BALLOTS_PER_DECISION } from './rules/compile.js';
+import { check } from './testing/harness.js';
 
 const toTrace = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
   file: 'test.ndjson',

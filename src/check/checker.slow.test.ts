@@ -3,10 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { storedCorpus } from '../testing/stored.nodejs.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { check } from './testing/harness.js';
-import type { CheckerHeader } from './checker.js';
-import { createCheckerFactory, createChecker } from './checker.js';
+import { type CheckerHeader, createCheckerFactory, createChecker } from './checker.js';
 import type { Finding } from './rules/finding.js';
+import { check } from './testing/harness.js';
 
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)

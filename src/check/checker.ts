@@ -1,20 +1,19 @@
 /** The in-process checker, which lets a test check an implementation's events as they happen. */
+
 import type { SourcePosition } from '../trace/parse/errors.js';
-import type { JsonObject } from '../trace/parse/parse.js';
-import { copyAsLine } from '../trace/parse/parse.js';
+import { type JsonObject, copyAsLine } from '../trace/parse/parse.js';
 import { isSafeJson } from '../trace/parse/scan.js';
 import type { TracedEvent } from '../trace/trace.js';
-import type { TraceContext } from '../trace/wire/validate.js';
 import {
+  type TraceContext,
   TRACE_FORMAT,
   validateEvent,
   validateHeader,
   TRACE_VERSION,
 } from '../trace/wire/validate.js';
-import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { withNeededVersion } from '../trace/wire/versions.js';
-import type { CheckOptions, CheckResult } from './pipeline.js';
-import { TraceCheck } from './pipeline.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { type CheckOptions, type CheckResult, TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import type { Finding } from './rules/finding.js';
 

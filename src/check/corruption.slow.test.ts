@@ -2,12 +2,11 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytesOf, storedTraces } from '../testing/stored.nodejs.js';
-import { describeError, TRACE_ERROR_CODES, TraceError } from '../trace/parse/errors.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
 import { decompressInput } from '../trace/files/decompress.js';
-import { canonicalJson } from '../trace/wire/values.js';
 import { hasZstdCommand, compressWithZstd } from '../trace/files/testing/zstd-command.js';
+import { describeError, TRACE_ERROR_CODES, TraceError } from '../trace/parse/errors.js';
+import { type Trace, readTraces } from '../trace/trace.js';
+import { canonicalJson } from '../trace/wire/values.js';
 import { hasExplanation } from './testing/brute-force.js';
 import { check } from './testing/harness.js';
 

@@ -1,11 +1,12 @@
 /** A pass names the exceptions that it needed, in every profile and order. */
+
 import { expect, it } from 'vitest';
 import { EXCEPTIONS } from '../../model/rules/exceptions.js';
 import { CHECKED_RULE_IDS } from '../../model/rules/rules.js';
 import { sampleOf } from '../testing/sample.js';
-import { exceptionsIn } from './precheck/precheck.js';
 import { buildHeader, buildTrace } from '../testing/traces.js';
 import { checkTrace } from './pipeline.js';
+import { exceptionsIn } from './precheck/precheck.js';
 import { outcomesOf } from './testing/outcomes.js';
 
 const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];

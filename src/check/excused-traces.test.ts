@@ -1,4 +1,5 @@
 /** Each excuse has a whole run that conforms, a part of it that is excused, and a near miss that is not. */
+
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../library/check.js';
 import { sampleOf } from '../testing/sample.js';

@@ -1,4 +1,5 @@
 /** Follows "Check an exercise" in the teaching guide. */
+
 import { expect, it } from 'vitest';
 import { buildHeader, buildTrace } from '../testing/traces.js';
 import { checkTrace } from './pipeline.js';

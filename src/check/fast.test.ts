@@ -7,13 +7,16 @@ import {
   fastWith,
 } from '../../model/mutants/fast-mutants.js';
 import { flexible, majorities, setsOfSize } from '../../model/quorum.js';
-import type { Synod, Transition } from '../../model/synod.js';
-import { initialCluster, messageHistoryOf, successors } from '../../model/synod.js';
-import type { RandomNumbers } from '../base/random.js';
-import { randomBelow, randomSequence } from '../base/random.js';
+import {
+  type Synod,
+  type Transition,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+} from '../../model/synod.js';
+import { type RandomNumbers, randomBelow, randomSequence } from '../base/random.js';
 import { explore } from '../engine/paxos/engine.js';
-import type { RunLike } from '../trace/from-run.js';
-import { traceOfRun } from '../trace/from-run.js';
+import { type RunLike, traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';

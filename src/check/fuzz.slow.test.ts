@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PROPERTIES } from '../../model/properties/invariants.js';
 import { referenceParts } from '../../model/acceptor.js';
 import {
   hasVote,
@@ -11,20 +10,18 @@ import {
   maxBal,
 } from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
+import { PROPERTIES } from '../../model/properties/invariants.js';
 import { includesQuorum, setOf } from '../../model/quorum.js';
-import type { Cluster, Transition } from '../../model/synod.js';
-import { synod } from '../../model/synod.js';
-import type { Reply, Vote } from '../../model/types.js';
-import { sameVote } from '../../model/types.js';
+import { type Cluster, type Transition, synod } from '../../model/synod.js';
+import { type Reply, type Vote, sameVote } from '../../model/types.js';
 import { storedCorpus, tracesIn } from '../testing/stored.nodejs.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { PromiseEvent, TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
+import { type CompiledTrace, compileTrace } from './rules/compile.js';
 import { translateVotes } from './rules/symbol-table.js';
 import { check } from './testing/harness.js';
-import type { CompiledTrace } from './rules/compile.js';
-import { compileTrace } from './rules/compile.js';
 
 /**
  * Returns the verdict of each trace in a file, or null if the file is rejected with a TraceError.

@@ -3,20 +3,19 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
 import { flexible } from '../../model/quorum.js';
-import type { Synod } from '../../model/synod.js';
-import { synod } from '../../model/synod.js';
+import { type Synod, synod } from '../../model/synod.js';
 import { traceFromChoices } from '../testing/trace-from-choices.js';
 import { eventsOf } from '../trace-generator/notation.js';
 import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { hasExplanation } from './testing/brute-force.js';
-import { compileTrace } from './rules/compile.js';
 import { findViolations as findContradictions } from './diagnosis/contradiction.js';
-import { findExplanation, needsExplanationSearch } from './diagnosis/explain/find-explanation.js';
 import { extractFacts } from './diagnosis/explain/facts.js';
-import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
+import { findExplanation, needsExplanationSearch } from './diagnosis/explain/find-explanation.js';
 import { linearize } from './ordering/linearize.js';
+import { compileTrace } from './rules/compile.js';
+import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
+import { hasExplanation } from './testing/brute-force.js';
 import { MAX_EXPLANATION_STEPS } from './types/result.js';
 
 const CORRECT_PROTOCOLS: Readonly<Record<string, Synod>> = {

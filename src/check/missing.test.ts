@@ -3,12 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { describeCheck } from '../report/check/check-report.js';
 import { buildHeader } from '../testing/traces.js';
 import { nodesWith } from '../trace-generator/headers.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
+import { type Trace, readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
-import { check, checkWithBlindSpots, checkMultiPaxosNodeLogs } from './testing/harness.js';
 import { shrink } from './shrink.js';
+import { check, checkWithBlindSpots, checkMultiPaxosNodeLogs } from './testing/harness.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 

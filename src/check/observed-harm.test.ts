@@ -1,10 +1,10 @@
 /** A safety failure that a trace shows is reported, whichever limits the earlier violations reach. */
+
 import { describe, expect, test } from 'vitest';
 import { describeSafetyFailure } from '../report/check/safety-failure.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
-import type { CheckOptions } from './pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
+import { type CheckOptions, checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const MULTI: Partial<TraceHeader> = { profile: 'multi', complete: ['accept', 'accepted'] };

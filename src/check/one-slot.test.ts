@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { buildHeader } from '../testing/traces.js';
 import { nodesWith } from '../trace-generator/headers.js';
-import type { Trace } from '../trace/trace.js';
+import { type Trace, consumeTraces } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { CumulativeVotes } from './profiles/multi/slots/cumulative-votes.js';
+import { type ReadTrace, createCheckingConsumer } from './read.js';
 import { check, finishAll } from './testing/harness.js';
-
-import type { ReadTrace } from './read.js';
-import { createCheckingConsumer } from './read.js';
-import { consumeTraces } from '../trace/trace.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];

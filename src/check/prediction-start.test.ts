@@ -1,13 +1,12 @@
 /** A predicted counterexample starts in a state that the run can have been in. */
+
 import { describe, expect, test } from 'vitest';
 import { sampleOf } from '../testing/sample.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
 import { eventsOf } from '../trace-generator/notation.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
-import type { CheckResult } from './pipeline.js';
-import type { LogEvent, Order } from './testing/log.js';
-import { NODES, ORDERS } from './testing/log.js';
+import { checkNodeLogs, checkTrace, toNodeLogs, type CheckResult } from './pipeline.js';
+import { type LogEvent, type Order, NODES, ORDERS } from './testing/log.js';
 import { Random } from './testing/random.js';
 import { simulate } from './testing/simulate.js';
 

@@ -4,9 +4,8 @@ import { consumeTraces } from '../trace/trace.js';
 import { withCompleteLogging } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
+import { type ReadTrace, createCheckingConsumer } from './read.js';
 import { checkMultiPaxos, finishAll } from './testing/harness.js';
-import type { ReadTrace } from './read.js';
-import { createCheckingConsumer } from './read.js';
 import type { CheckResult } from './types/result.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];

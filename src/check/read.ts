@@ -2,23 +2,23 @@
  * Reads and checks trace files, which may be larger than memory. Each file is read once, and a
  * second time only if the profile's monitor needs the events again to diagnose a violation.
  */
-import { limitOf } from './evidence/limits.js';
+
 import { LimitError } from '../base/base.js';
-import type { SourcePosition } from '../trace/parse/errors.js';
-import { TraceError, traceError } from '../trace/parse/errors.js';
-import type {
-  TraceConsumerFactory,
-  TraceOpener,
-  TraceConsumer,
-  TracedEvent,
+import { type SourcePosition, TraceError, traceError } from '../trace/parse/errors.js';
+import {
+  type TraceConsumerFactory,
+  type TraceOpener,
+  type TraceConsumer,
+  type TracedEvent,
+  collectTrace,
+  TraceReader,
 } from '../trace/trace.js';
-import { collectTrace, TraceReader } from '../trace/trace.js';
-import type { TraceInfo } from './types/profile.js';
+import { limitOf } from './evidence/limits.js';
 import type { Trust } from './evidence/types.js';
-import type { CheckOptions, PendingResult } from './pipeline.js';
-import { checkTrace, TraceCheck } from './pipeline.js';
+import { type CheckOptions, type PendingResult, checkTrace, TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import { MAX_REREAD_EVENTS, withSlips } from './slips/slips.js';
+import type { TraceInfo } from './types/profile.js';
 
 /**
  * A totally ordered trace that has been read once. Its result may still need a second pass over the

@@ -4,17 +4,16 @@ import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mut
 import { propertyNamed } from '../../model/properties/invariants.js';
 import type { StateInvariant } from '../../model/properties/properties.js';
 import { register } from '../../model/register.js';
-import type { Synod, Transition } from '../../model/synod.js';
-import { initialCluster, successors } from '../../model/synod.js';
+import { type Synod, type Transition, initialCluster, successors } from '../../model/synod.js';
+import { describeCheck } from '../report/check/check-report.js';
 import { tracesIn } from '../testing/stored.nodejs.js';
 import { buildHeader, colocated } from '../testing/traces.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
-import { writeTrace } from '../trace/write.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check, checkWithBlindSpots, checkNodeTraces } from './testing/harness.js';
+import { writeTrace } from '../trace/write.js';
 import { shrink } from './shrink.js';
-import { describeCheck } from '../report/check/check-report.js';
+import { check, checkWithBlindSpots, checkNodeTraces } from './testing/harness.js';
 
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
 const read = (text: string): Trace[] => tracesIn(new TextEncoder().encode(text));

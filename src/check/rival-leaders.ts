@@ -1,7 +1,7 @@
 /** The impact search gives each ballot one leader, so it cannot find a second winner of a shared one. */
+
 import type { TraceHeader } from '../trace/wire/wire.js';
-import type { Analysis } from './types/analysis.js';
-import { impactOf } from './types/analysis.js';
+import { type Analysis, impactOf } from './types/analysis.js';
 
 /** The rules that keep two leaders from winning the same ballot. */
 const ELECTION_RULES = [

@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { randomNumbers } from '../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../testing/multi-paxos-simulator.js';
 import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
-import { randomNumbers } from '../base/random.js';
-import type { Trace } from '../trace/trace.js';
-import { positionInTrace } from '../trace/trace.js';
+import { type Trace, positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { check } from './testing/harness.js';
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
+import { check } from './testing/harness.js';
 
 /**
  * Splits events into one trace per node. Each header has `since` and an event count, which declare

@@ -1,8 +1,9 @@
 /** Merges the traces of a run into one total order, for commands that need a single trace. */
+
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import type { OrderedEventConsumer } from './types/profile.js';
 import { checkNodeLogs, toNodeLogs } from './pipeline.js';
+import type { OrderedEventConsumer } from './types/profile.js';
 
 export interface OrderedRun {
   readonly trace: Trace;

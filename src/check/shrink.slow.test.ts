@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { commandsAreIntact } from '../../model/rules/entry-contents.js';
 import { mayDeleteVote } from '../../model/deletion/guard.js';
+import { commandsAreIntact } from '../../model/rules/entry-contents.js';
 import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
-import { check, checkWithBlindSpots } from './testing/harness.js';
+import { insufficientQuorumLines, findViolations } from './diagnosis/contradiction.js';
 import { compileTrace } from './rules/compile.js';
 import type { Finding } from './rules/finding.js';
-import { insufficientQuorumLines, findViolations } from './diagnosis/contradiction.js';
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
+import { check, checkWithBlindSpots } from './testing/harness.js';
 
 const corpus = await Promise.all(
   storedCorpus().map(

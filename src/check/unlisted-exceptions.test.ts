@@ -1,18 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import type { ExceptionId } from '../../model/rules/exceptions.js';
-import { EXCEPTIONS } from '../../model/rules/exceptions.js';
+import { type ExceptionId, EXCEPTIONS } from '../../model/rules/exceptions.js';
 import { describeCheck } from '../report/check/check-report.js';
 import { listProblems } from '../report/check/problems.js';
 import { buildHeader, buildTrace } from '../testing/traces.js';
-import type { Trace } from '../trace/trace.js';
-import { positionInTrace } from '../trace/trace.js';
+import { walkEntries } from '../trace-generator/walk-entries.js';
+import { type Trace, positionInTrace } from '../trace/trace.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import { createChecker } from './checker.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
 import { exceptionsIn } from './precheck/precheck.js';
 import { shrink } from './shrink.js';
 import { outcomesOf } from './testing/outcomes.js';
-import { walkEntries } from '../trace-generator/walk-entries.js';
 
 type Fields = Partial<TraceHeader>;
 

@@ -1,15 +1,17 @@
 /** Applies the header's `exceptions`. See "Listing your exceptions" in spec/evidence.md. */
-import type { ExceptionId } from '../../model/rules/exceptions.js';
-import { EXCEPTIONS, isExceptionId, mimickedBy } from '../../model/rules/exceptions.js';
+
+import {
+  type ExceptionId,
+  EXCEPTIONS,
+  isExceptionId,
+  mimickedBy,
+} from '../../model/rules/exceptions.js';
 import type { Trace } from '../trace/trace.js';
 import type { BlindSpots } from './evidence/blind-spots.js';
 import type { BlindSpot, UnlistedException } from './evidence/types.js';
-import type { ExceptionUse } from './rules/exception-uses.js';
-import { isUnlisted } from './rules/exception-uses.js';
-import type { Finding } from './rules/finding.js';
-import { isSafetyFinding } from './rules/finding.js';
-import type { Analysis } from './types/analysis.js';
-import { hasCounterexample } from './types/analysis.js';
+import { type ExceptionUse, isUnlisted } from './rules/exception-uses.js';
+import { type Finding, isSafetyFinding } from './rules/finding.js';
+import { type Analysis, hasCounterexample } from './types/analysis.js';
 
 export function usedExceptionsOf(analysis: Analysis, blindSpots: BlindSpots): ExceptionId[] {
   // Exceptions only lengthen the report of a run that has failed anyway.

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
 import { checkJson, describeCheck } from '../report/check/check-report.js';
-import type { CheckResult } from './testing/harness.js';
-import { checkWithBlindSpots } from './testing/harness.js';
+import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
+import { type CheckResult, checkWithBlindSpots } from './testing/harness.js';
 
 /** Checks a stored faulty trace, with a header that no longer declares these kinds complete. */
 function checkWithout(name: string, kinds: readonly string[]): CheckResult {

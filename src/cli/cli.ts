@@ -4,10 +4,11 @@
  * formatted result; it contains no checking logic. `terminal` holds shared helpers, `loader` lets
  * Node import TypeScript, and main.ts is the entry point.
  */
+
 import { Command } from '@commander-js/extra-typings';
+import { printError } from './terminal/print.js';
 import { usageHintFor } from './terminal/usage-hints.js';
 import { VERSION } from './terminal/version.js';
-import { printError } from './terminal/print.js';
 import { expandWildcards } from './terminal/wildcards.js';
 
 const GROUPS = {

@@ -3,15 +3,16 @@
  * and JSON fields. These tests fail if one is removed, and allow additions. When you release a new
  * export, option or field, add it to that file.
  */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { runPaxcheck } from '../testing/cli.js';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';
+import { runPaxcheck } from '../testing/cli.js';
 import { createProgram } from './cli.js';
 
 /**

@@ -1,4 +1,5 @@
 /** Says what an import from TLC or ITF has assumed or left out. */
+
 import { joinWithAnd } from '../base/join-with-and.js';
 import { checkTrace } from '../check/pipeline.js';
 import { isSafetyFinding } from '../check/rules/finding.js';

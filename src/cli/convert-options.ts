@@ -2,9 +2,10 @@
  * Parses `--acceptors` and `--quorums`. They describe the cluster when a run imported from TLC or
  * from an ITF (Informal Trace Format) file does not record its acceptors and quorums.
  */
+
+import { UsageError } from '../base/usage-error.js';
 import type { ImportOptions } from '../convert/from-states.js';
 import type { QuorumRule } from '../trace/wire/wire.js';
-import { UsageError } from '../base/usage-error.js';
 
 const splitNames = (text: string): string[] => text.split(',').map((name) => name.trim());
 

@@ -2,16 +2,16 @@
  * Writes the TLA+ specification (FILE.tla) and TLC configuration (FILE.cfg) that validate a
  * converted trace.
  */
+
 import { basename } from 'node:path';
+import { UsageError } from '../base/usage-error.js';
 import { checkTrace } from '../check/pipeline.js';
 import { findSpecRefusal } from '../convert/spec-refusal.js';
 import { TRACE_CONFIG, formatTraceSpec } from '../convert/trace-spec.js';
-import type { Trace } from '../trace/trace.js';
-import { positionInTrace } from '../trace/trace.js';
 import { toPrintable } from '../trace/parse/show.js';
+import { type Trace, positionInTrace } from '../trace/trace.js';
 import { withoutImpactSearch } from './check/runs/run.js';
 import { saveText } from './terminal/save-text.js';
-import { UsageError } from '../base/usage-error.js';
 
 /**
  * Writes the .tla and .cfg files. `recordsFile` is the path of the converted trace, or undefined if

@@ -1,21 +1,23 @@
 /** The expected verdicts and exit codes come from docs/reference/verdicts.md and spec/evidence.md. */
+
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../model/rules/rules.js';
-import type { Outcome } from '../base/exit-code.js';
-import { exitCodeOf } from '../base/exit-code.js';
+import { type Outcome, exitCodeOf } from '../base/exit-code.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
 import { check } from '../check/testing/harness.js';
+import {
+  type SubjectFinding,
+  type SubjectReport,
+  outcomeOfSubject,
+} from '../report/formats/subject-report.js';
 import { eventOf } from '../trace-generator/notation.js';
 import { ruleEntries } from '../trace-generator/rule-entries.js';
-import type { SubjectFinding, SubjectReport } from '../report/formats/subject-report.js';
-import { outcomeOfSubject } from '../report/formats/subject-report.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { reporterFor } from './check/formats.js';
 import { addToTally, emptyTally, exitCodeForTally, toTallyEntry } from './check/tally.js';
 import { createFormatter } from './drive/formats.js';
 import { applyKnownFailures } from './drive/known-failures.js';
-import type { DriveFormat } from './terminal/options.js';
-import { DRIVE_FORMATS, OUTPUT_FORMATS } from './terminal/options.js';
+import { type DriveFormat, DRIVE_FORMATS, OUTPUT_FORMATS } from './terminal/options.js';
 
 /** What marks a failure in each format. The formats without a marker only state the verdict. */
 const FAILURE_MARKERS: Readonly<Record<DriveFormat, readonly RegExp[]>> = {

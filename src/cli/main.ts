@@ -3,6 +3,7 @@
  * The entry point of the executable. It loads start.ts in the fastest way available for the
  * requested command.
  */
+
 import { CachedScriptLoader } from './loader/scripts.js';
 import type * as Start from './start.js';
 

@@ -1,18 +1,18 @@
 /** `paxcheck map try`: shows the events that a map produces from log files. */
+
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
+import { exitCodeOf } from '../base/exit-code.js';
+import { listLogFiles, loadMap, openLogFiles } from '../inputs/mapped.js';
 import { joinRecordLines } from '../map/interpreter.js';
+import { type LogMap, limitationsOf } from '../map/map-file.js';
 import { mapLogs } from '../map/map.js';
-import type { LogMap } from '../map/map-file.js';
-import { limitationsOf } from '../map/map-file.js';
 import { MessageShapes } from '../map/propose/shapes.js';
 import type { LogRecord } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { toPrintable } from '../trace/parse/show.js';
-import { listLogFiles, loadMap, openLogFiles } from '../inputs/mapped.js';
-import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';

@@ -2,18 +2,19 @@
  * `paxcheck map`: lists the built-in maps, which translate log lines into trace events, and helps
  * users write their own.
  */
+
 import { Command, Help } from '@commander-js/extra-typings';
+import { UsageError } from '../base/usage-error.js';
+import { listLogFiles, openLogFiles } from '../inputs/mapped.js';
 import { builtInMap } from '../map/built-in-maps.js';
 import { builtInMapNames, builtInMapText } from '../map/map-folder.js';
 import { proposeMap } from '../map/propose/propose.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { didYouMean } from '../trace/parse/spelling.js';
-import { listLogFiles, openLogFiles } from '../inputs/mapped.js';
 import { mapTryCommand } from './map-try.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
 import { shippedPath } from './terminal/shipped.js';
-import { UsageError } from '../base/usage-error.js';
 
 export const mapCommand = () =>
   withHelp(

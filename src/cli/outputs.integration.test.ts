@@ -1,4 +1,5 @@
 /** What a trace's unusual content becomes in each output, and what happens to a trace that is too large. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -2,12 +2,13 @@
  * Runs the command line, turning errors into messages without stack traces and into documented exit
  * codes.
  */
+
 import { CommanderError } from '@commander-js/extra-typings';
+import { exitCodeOf } from '../base/exit-code.js';
+import { goToUserFolder } from '../inputs/paths.js';
 import { createProgram } from './cli.js';
 import { withDelayedOptimization } from './loader/optimization.js';
-import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
-import { goToUserFolder } from '../inputs/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 import { reportFailedSaves } from './terminal/save-text.js';
 import { printStrictNote } from './terminal/strict-note.js';

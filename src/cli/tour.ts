@@ -2,32 +2,29 @@
  * `paxcheck tour` (also `npm start`): a short demo that model-checks Paxos, shows a well-known bug,
  * tests real acceptors and suggests next steps.
  */
+
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
-import { DriverError, driveCommandLine } from '../drive/drive.js';
-import type { AcceptorReport } from '../drive/drive.js';
 import { synodWith } from '../../model/mutants/mutant.js';
-import type { Synod } from '../../model/synod.js';
-import { synod } from '../../model/synod.js';
-import type { Exploration } from '../engine/paxos/engine.js';
-import { explore } from '../engine/paxos/engine.js';
+import { type Synod, synod } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
-import type { Run } from '../engine/paxos/counterexample/run.js';
-import { formatBounds } from '../report/explore/synod-model.js';
-import { describeRun } from '../report/text/run.js';
-import { createChecker } from '../check/checker.js';
-import { traceOfRun } from '../trace/from-run.js';
 import { count } from '../base/base.js';
 import { exitCodeOf } from '../base/exit-code.js';
+import { createChecker } from '../check/checker.js';
+import { DriverError, driveCommandLine, type AcceptorReport } from '../drive/drive.js';
+import type { Run } from '../engine/paxos/counterexample/run.js';
+import { type Exploration, explore } from '../engine/paxos/engine.js';
+import { formatBounds } from '../report/explore/synod-model.js';
+import { describeRun } from '../report/text/run.js';
+import { traceOfRun } from '../trace/from-run.js';
 import { requireMutant } from './explore/exploration.js';
-import type { HelpPage } from './terminal/help.js';
-import { withHelp } from './terminal/help.js';
+import { type HelpPage, withHelp } from './terminal/help.js';
+import { print, printError } from './terminal/print.js';
 import { createProgressLine } from './terminal/progress.js';
 import { shippedPath } from './terminal/shipped.js';
 import { paint, paintVerdict } from './terminal/terminal.js';
-import { print, printError } from './terminal/print.js';
 
 const formatTitle = (text: string): string => `\n${paint('bold', text)}\n`;
 const formatElapsed = (startMs: number): string =>

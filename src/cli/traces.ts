@@ -2,28 +2,28 @@
  * `paxcheck traces`: generates the trace corpus from the model. The output is byte-for-byte
  * reproducible.
  */
+
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { coverageEntries } from '../trace-generator/coverage-entries.js';
+import { plural } from '../base/base.js';
+import { clientEntries } from '../trace-generator/client-entries.js';
 import type { CorpusEntry } from '../trace-generator/corpus.js';
+import { counterexampleEntries } from '../trace-generator/counterexample-entries.js';
+import { coverageEntries } from '../trace-generator/coverage-entries.js';
+import { designEntries } from '../trace-generator/design-entries.js';
 import { fastEntries } from '../trace-generator/fast-entries.js';
 import { mutantEntries } from '../trace-generator/mutant-entries.js';
-import { clientEntries } from '../trace-generator/client-entries.js';
 import { registerEntries } from '../trace-generator/register-entries.js';
-import { designEntries } from '../trace-generator/design-entries.js';
 import { hiddenEntries, ruleEntries } from '../trace-generator/rule-entries.js';
-import { counterexampleEntries } from '../trace-generator/counterexample-entries.js';
 import { walkEntries } from '../trace-generator/walk-entries.js';
 import { wholeLogEntries } from '../trace-generator/whole-log/entries.js';
 import { declaringRunStart } from '../trace/wire/versions.js';
 import { writeTrace } from '../trace/write.js';
-import { plural } from '../base/base.js';
-import type { HelpPage } from './terminal/help.js';
-import { withHelp } from './terminal/help.js';
-import { outFolderGuard } from './terminal/save-text.js';
+import { type HelpPage, withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
+import { outFolderGuard } from './terminal/save-text.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -1,22 +1,22 @@
 /** `paxcheck vectors`: generates the test vectors. The output is byte-for-byte reproducible. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
+import { UsageError } from '../base/usage-error.js';
 import { fixtureTexts } from '../vectors/fixtures/fixtures.js';
 import { VECTORS_README } from '../vectors/readme.js';
 import type { VectorFile } from '../vectors/table/format.js';
 import { serializeVectorFile } from '../vectors/table/serialize.js';
 import { VECTOR_FILE_IDS, generateVectorFile } from '../vectors/vectors.js';
 import type { ModelVectorRequest } from './init/model-vectors.js';
-import type { HelpPage } from './terminal/help.js';
-import { withHelp } from './terminal/help.js';
+import { type HelpPage, withHelp } from './terminal/help.js';
 import { collectRepeated, integerParser, parseMemorySize } from './terminal/options.js';
 import { print } from './terminal/print.js';
 import { createProgressLine } from './terminal/progress.js';
-import { vectorSpecTexts } from './terminal/shipped.js';
 import { outFolderGuard } from './terminal/save-text.js';
-import { UsageError } from '../base/usage-error.js';
+import { vectorSpecTexts } from './terminal/shipped.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageError } from '../base/usage-error.js';
-import type { PageServer } from './terminal/web-server.js';
-import { servePage } from './terminal/web-server.js';
+import { type PageServer, servePage } from './terminal/web-server.js';
 
 const PAGE = '<!DOCTYPE html><body><script id="code">1</script></body>';
 let server: PageServer | undefined;

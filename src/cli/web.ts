@@ -1,18 +1,21 @@
 /** `paxcheck web`: serves the teaching page on the loopback interface. */
+
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
+import { UsageError } from '../base/usage-error.js';
+import { isFile } from '../inputs/paths.js';
 import { isScheduleText, readRecordedSchedule } from '../schedule/schedule-file.js';
 import { toPrintable } from '../trace/parse/show.js';
+import { MAX_PAGE_EVENTS } from '../web/playback/limits.js';
 import {
   EXPLORE_JSON_HEAD_BYTES,
   isExploreJson,
   loadModelRuns,
 } from '../web/playback/model-file.js';
-import { MAX_PAGE_EVENTS } from '../web/playback/limits.js';
-import type { InputOptions } from './check/runs/input-options.js';
 import {
+  type InputOptions,
   checkModuleOptions,
   INPUT_PATHS_DESCRIPTION,
   INPUTS_NOTE,
@@ -22,11 +25,8 @@ import { parseLimitOption } from './check/runs/limit-option.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
 import { MAX_PAGE_BYTES, toPageTraces } from './check/runs/page-traces.js';
 import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
-import type { HelpPage } from './terminal/help.js';
-import { withHelp } from './terminal/help.js';
+import { type HelpPage, withHelp } from './terminal/help.js';
 import { flagOf, integerParser } from './terminal/options.js';
-import { isFile } from '../inputs/paths.js';
-import { UsageError } from '../base/usage-error.js';
 import type { EmbeddedTrace } from './terminal/web-server.js';
 
 const HEAD_BYTES = 65_536;

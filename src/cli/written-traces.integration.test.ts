@@ -1,4 +1,5 @@
 /** The traces that commands write are valid under the schema, and need no repair of their header. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -2,13 +2,14 @@
  * Computes, for a trace of any protocol, which earlier events caused each event. A Multi-Paxos
  * trace is split into one single-decree trace per slot, and the results for all slots are merged.
  */
-import { compileTrace } from '../check/rules/compile.js';
+
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
-import { isMultiPaxos } from '../trace/wire/profiles.js';
 import { namedSlotsOf } from '../check/profiles/multi/slots/projection.js';
 import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
+import { compileTrace } from '../check/rules/compile.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
+import { isMultiPaxos } from '../trace/wire/profiles.js';
 import type { EpochConfigureEvent } from '../trace/wire/slots.js';
 import { findSingleDecreeCauses } from './causes.js';
 

@@ -2,8 +2,8 @@
  * Infers which earlier events caused each event of a single-decree trace by sending it a message.
  * These are the edges between nodes in a space-time diagram.
  */
-import type { AcceptorSet } from '../../model/quorum.js';
-import { includesQuorum } from '../../model/quorum.js';
+
+import { type AcceptorSet, includesQuorum } from '../../model/quorum.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
 import { findStoredLines } from '../check/rules/stored-lines.js';
 import type { TraceEvent } from '../trace/wire/wire.js';

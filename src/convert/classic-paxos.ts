@@ -1,8 +1,8 @@
 /** Keeps other protocols out of the ITF and TLA+ exports, which describe classic single-decree Paxos. */
+
 import { UsageError } from '../base/usage-error.js';
-import type { Trace } from '../trace/trace.js';
-import { positionInTrace } from '../trace/trace.js';
 import { traceError } from '../trace/parse/errors.js';
+import { type Trace, positionInTrace } from '../trace/trace.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 
 export function requireClassicPaxos(trace: Trace, format: 'itf' | 'tla'): void {

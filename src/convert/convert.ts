@@ -6,14 +6,16 @@
  * This file holds what the exporters share: the list of values, syntax-safe node names and one-line
  * event descriptions.
  */
-import { isExactNumber } from '../base/exact-json.js';
+
 import { highestVoteAmong } from '../../model/history.js';
 import { showVote } from '../../model/types.js';
+import { isExactNumber } from '../base/exact-json.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
 import { isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { canonicalJson } from '../trace/wire/values.js';
+import { isCommandKind } from '../trace/wire/versions.js';
 import type {
   BallotToken,
   Index,
@@ -22,7 +24,6 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../trace/wire/wire.js';
-import { isCommandKind } from '../trace/wire/versions.js';
 
 /** The fields of a trace event that the format converters read, whatever the event's kind. */
 export interface ConvertedEventFields {

@@ -1,9 +1,8 @@
 /** Reads a file that holds one JSON document. */
-import type { TraceLocation, TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
-import type { ScanCode } from '../trace/parse/scan.js';
+
 import { parseWideJson } from '../base/exact-json.js';
-import { END_OF_LINE, scanJson } from '../trace/parse/scan.js';
+import { type TraceLocation, type TraceError, traceError } from '../trace/parse/errors.js';
+import { type ScanCode, END_OF_LINE, scanJson } from '../trace/parse/scan.js';
 import { showText } from '../trace/parse/show.js';
 import { decodeLine } from '../trace/parse/utf8.js';
 

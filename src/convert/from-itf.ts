@@ -1,12 +1,12 @@
 /** Imports a run in the Informal Trace Format (ITF), as written by Apalache, Quint or paxcheck. */
+
 import { isObject } from '../base/objects.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
-import type { Trace } from '../trace/trace.js';
 import { showJson } from '../trace/parse/show.js';
+import type { Trace } from '../trace/trace.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
-import type { ImportedTrace, ImportOptions } from './from-states.js';
-import { traceOfStates } from './from-states.js';
+import { type ImportedTrace, type ImportOptions, traceOfStates } from './from-states.js';
 
 export const isItf = (document: unknown): document is JsonObject =>
   isObject(document) && 'states' in document;

@@ -2,11 +2,11 @@
  * Converts the states of a TLA+ run to a trace. The specification must be modelled on Lamport's
  * Paxos.tla: each message that a state adds to the variable `msgs` becomes an event.
  */
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
-import { MAX_ACCEPTORS } from '../trace/wire/nodes.js';
-import type { Trace } from '../trace/trace.js';
+
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
+import type { Trace } from '../trace/trace.js';
+import { MAX_ACCEPTORS } from '../trace/wire/nodes.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
 import type { Index, QuorumRule, ReportedVote, TraceEvent } from '../trace/wire/wire.js';
 import {

@@ -2,10 +2,10 @@
  * Imports a counterexample from TLC's console output. TLC versions without -dumpTrace, such as
  * 1.7.4, have no other output format for counterexamples.
  */
+
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
-import type { ImportedTrace, ImportOptions } from './from-states.js';
-import { traceOfStates } from './from-states.js';
+import { type ImportedTrace, type ImportOptions, traceOfStates } from './from-states.js';
 
 /**
  * With -tool, which the Toolbox and the VS Code extension use, TLC frames each message and omits

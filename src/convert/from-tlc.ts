@@ -1,11 +1,10 @@
 /** Imports a counterexample that TLC wrote with `-dumpTrace json`. */
+
 import { isObject } from '../base/objects.js';
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import { showJson } from '../trace/parse/show.js';
-import type { ImportedTrace, ImportOptions } from './from-states.js';
-import { traceOfStates } from './from-states.js';
+import { type ImportedTrace, type ImportOptions, traceOfStates } from './from-states.js';
 
 const unknownFormatError = (
   file: string,

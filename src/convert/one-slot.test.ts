@@ -6,10 +6,10 @@ import { nodesWith } from '../trace-generator/headers.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
-import { formatTraceSpec } from './trace-spec.js';
 import { fromItf } from './from-itf.js';
 import { projectSlotForExport, projectSlot } from './one-slot.js';
 import { formatItf } from './to-itf.js';
+import { formatTraceSpec } from './trace-spec.js';
 
 it('a trace projected onto one slot has the quorums of the configuration in force in that slot', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];

@@ -1,10 +1,10 @@
 /** Projects a Multi-Paxos trace onto one slot, which yields a single-decree trace. */
+
+import { checkTrace } from '../check/pipeline.js';
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
 import { onlySlotOf } from '../check/profiles/multi/slots/projection.js';
 import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
-import { checkTrace } from '../check/pipeline.js';
-import type { Finding } from '../check/rules/finding.js';
-import { isSafetyFinding } from '../check/rules/finding.js';
+import { type Finding, isSafetyFinding } from '../check/rules/finding.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { EpochConfigureEvent } from '../trace/wire/slots.js';

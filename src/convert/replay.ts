@@ -1,9 +1,10 @@
 /** Replays a trace to obtain the checker's view of the cluster after each event. */
+
 import type { Cluster } from '../../model/synod.js';
 import type { Value } from '../../model/types.js';
-import { createCheckerContext } from '../check/rules/context.js';
-import type { CompiledTrace } from '../check/rules/compile.js';
 import { checkEvent } from '../check/rules/check-event.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
+import { createCheckerContext } from '../check/rules/context.js';
 import type { TracedEvent } from '../trace/trace.js';
 
 export interface ReplayedState {

@@ -3,13 +3,11 @@
  * conditions in which the module is stricter than the checker, under the module's names.
  * to-tla.integration.test.ts compares it with TLC.
  */
-import type { AcceptorSet } from '../../model/quorum.js';
-import { includesQuorum, setOf } from '../../model/quorum.js';
-import type { CompiledTrace } from '../check/rules/compile.js';
-import { compileTrace } from '../check/rules/compile.js';
+
+import { type AcceptorSet, includesQuorum, setOf } from '../../model/quorum.js';
+import { type CompiledTrace, compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
-import type { TlaRecord } from './to-tla.js';
-import { NOT_LOGGED, recordOf } from './to-tla.js';
+import { type TlaRecord, NOT_LOGGED, recordOf } from './to-tla.js';
 import { completeKinds } from './trace-spec.js';
 
 interface SpecRefusal {

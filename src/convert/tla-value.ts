@@ -3,6 +3,7 @@
  * with keys that start with "#". TLC uses arrays for both sets and sequences, and objects for both
  * records and functions, so the caller must know which type to expect.
  */
+
 import { isObject } from '../base/objects.js';
 import { canonicalJson } from '../trace/wire/values.js';
 

@@ -4,21 +4,22 @@
  * position in ballot order, and values by strings. The `#meta` fields keep the original ballots,
  * values, header and events.
  */
-import { stringifyExactJson } from '../base/exact-json.js';
+
 import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';
-import type { PromiseMessage, Vote } from '../../model/types.js';
-import { NO_BALLOT } from '../../model/types.js';
-import type { CompiledTrace } from '../check/rules/compile.js';
-import { compileTrace } from '../check/rules/compile.js';
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+import { type PromiseMessage, type Vote, NO_BALLOT } from '../../model/types.js';
+import { stringifyExactJson } from '../base/exact-json.js';
+import { type CompiledTrace, compileTrace } from '../check/rules/compile.js';
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import type { ReplayedState } from './replay.js';
-import { replayTrace } from './replay.js';
 import { requireClassicPaxos } from './classic-paxos.js';
-import type { ConvertedEventFields } from './convert.js';
-import { exportHeaderOf, traceValuesOf, formatValues } from './convert.js';
+import {
+  type ConvertedEventFields,
+  exportHeaderOf,
+  traceValuesOf,
+  formatValues,
+} from './convert.js';
+import { type ReplayedState, replayTrace } from './replay.js';
 
 /**
  * The placeholder that the ITF export writes for a missing value, such as the vote of an acceptor

@@ -2,12 +2,13 @@
  * Exports a trace as a Mermaid sequence diagram. Mermaid cannot show message delay, so each
  * request's arrow is drawn directly above the arrow of its reply.
  */
+
 import { compileTrace } from '../check/rules/compile.js';
+import { escapeControls } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
-import { escapeControls } from '../trace/parse/show.js';
 
 // An ID of letters followed by digits is safe as a participant name, because no Mermaid keyword has
 // that form.

@@ -1,9 +1,10 @@
 /** Exports a trace as a ShiViz log, in which each event has a vector clock. */
+
 import { compileTrace } from '../check/rules/compile.js';
+import { escapeControls } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
-import { escapeControls } from '../trace/parse/show.js';
 
 /**
  * The regular expression with which ShiViz parses the log. ShiViz reads it from the first line of

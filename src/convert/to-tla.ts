@@ -3,17 +3,15 @@
  * same fields. Ballots are numbered from 1 in ascending order, and values are numbered from 1 too.
  * For both, 0 means none and -1 means not logged.
  */
+
 import { highestVoteAmong } from '../../model/history.js';
-import type { Vote } from '../../model/types.js';
-import { NO_BALLOT } from '../../model/types.js';
-import type { CompiledTrace } from '../check/rules/compile.js';
-import { compileTrace } from '../check/rules/compile.js';
+import { type Vote, NO_BALLOT } from '../../model/types.js';
+import { type CompiledTrace, compileTrace } from '../check/rules/compile.js';
 import { isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { requireClassicPaxos } from './classic-paxos.js';
-import type { ConvertedEventFields } from './convert.js';
-import { assignSafeNames } from './convert.js';
+import { type ConvertedEventFields, assignSafeNames } from './convert.js';
 
 /**
  * Returns true if the node ID needs no escaping, so that it is the same string literal in JSON and

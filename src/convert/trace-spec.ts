@@ -3,14 +3,12 @@
  * exports against Paxos as spec/synod.md defines it. Each record must be a valid step of the
  * specification, so TLC reports a deadlock at the first invalid record.
  */
-import type { AcceptorSet } from '../../model/quorum.js';
-import { membersOf, sizeOf } from '../../model/quorum.js';
-import { compileTrace } from '../check/rules/compile.js';
-import type { CompiledTrace } from '../check/rules/compile.js';
 
+import { type AcceptorSet, membersOf, sizeOf } from '../../model/quorum.js';
+import { compileTrace, type CompiledTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
-import { tlaValueNumber, tlaNodeNames } from './to-tla.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
+import { tlaValueNumber, tlaNodeNames } from './to-tla.js';
 
 /**
  * The event kinds that each role logs. A `lost` event marks missing log lines. If a node has one,

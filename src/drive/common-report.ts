@@ -1,8 +1,8 @@
 /** The fields that the reports of all roles share (format `paxcheck-drive`, version 1). */
+
 import type { Severity, Verdict } from '../../model/rules/rules.js';
 import type { HelloAnswer } from '../trace/wire/wire.js';
-import type { SuiteEvidence } from './verdict.js';
-import { decideVerdict } from './verdict.js';
+import { type SuiteEvidence, decideVerdict } from './verdict.js';
 
 export interface CommonReport<Role extends string> {
   readonly format: 'paxcheck-drive';

@@ -3,8 +3,14 @@ import { logAcceptorThat } from '../../conformance/subjects/logs/acceptor.js';
 import { modelLeader } from '../../conformance/subjects/model-leader.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import type { DriveReply } from '../trace/wire/wire.js';
-import type { AcceptorModule, NodeModule, RuleResult } from './drive.js';
-import { describeAnyReport, driveModule, driveRoleModule } from './drive.js';
+import {
+  type AcceptorModule,
+  type NodeModule,
+  type RuleResult,
+  describeAnyReport,
+  driveModule,
+  driveRoleModule,
+} from './drive.js';
 
 const brokenRules = ({ rules }: { readonly rules: readonly RuleResult[] }): string[] =>
   rules.filter(({ result }) => result === 'broken').map(({ id }) => id);

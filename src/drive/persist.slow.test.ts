@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { AcceptorReport, DriveOptions } from './drive.js';
-import { driveModule } from './drive.js';
-import type { AcceptorModule, LocalAcceptor } from './adapter/module/module.js';
 import type { DriveReply, DriveRequest } from '../trace/wire/wire.js';
+import type { AcceptorModule, LocalAcceptor } from './adapter/module/module.js';
+import { type AcceptorReport, type DriveOptions, driveModule } from './drive.js';
 
 interface DurableState {
   readonly promised: number;

@@ -2,13 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { DriveAnswer, DriveCaps } from '../trace/wire/wire.js';
+import { openAcceptorSubject } from './acceptor/acceptor.js';
 import type { Input } from './acceptor/alphabet.js';
 import { AdapterProcess } from './adapter/driver.js';
 import { DriverError } from './adapter/error.js';
-import type { AcceptorReport, DriveOptions } from './drive.js';
-import { driveCommandLine, driveRoleCommandLine } from './drive.js';
-import { openAcceptorSubject } from './acceptor/acceptor.js';
 import { createNameOnlyDisks } from './adapter/temp-folder.js';
+import {
+  type AcceptorReport,
+  type DriveOptions,
+  driveCommandLine,
+  driveRoleCommandLine,
+} from './drive.js';
 
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
+import { mutantModule } from '../../conformance/subjects/mutant.js';
 import { sampleOf } from '../testing/sample.js';
 import type { DriveCommand } from '../trace/wire/wire.js';
 import type { DriverErrorCode } from './adapter/error.js';
 import { LocalConnection, ModuleResponder } from './adapter/module/module.js';
-import { mutantModule } from '../../conformance/subjects/mutant.js';
 import { isAnswer, isCommand, findAnswerProblem } from './adapter/validate.js';
 
 const specification = readFileSync(

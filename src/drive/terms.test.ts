@@ -1,6 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import type { AcceptorModule, AnyReport, ClusterModule, NodeModule } from './drive.js';
-import { describeAnyReport, driveClusterModule, driveModule, driveRoleModule } from './drive.js';
+import {
+  type AcceptorModule,
+  type AnyReport,
+  type ClusterModule,
+  type NodeModule,
+  describeAnyReport,
+  driveClusterModule,
+  driveModule,
+  driveRoleModule,
+} from './drive.js';
 import { Terms } from './terms.js';
 
 /** An acceptor without a disk. It votes only in ballots at least `margin` above its promise. */

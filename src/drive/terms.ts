@@ -2,6 +2,7 @@
  * The words in which a report speaks of what the user wrote. An adapter declares things in its
  * answer to `hello`, a cluster host takes them as options of `serve`, and a module exports them.
  */
+
 import type { DriveCaps, HelloAnswer } from '../trace/wire/wire.js';
 
 /** Each value of `--role`, with a module's export and the library function that tests it. */

@@ -1,9 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../model/rules/rules.js';
-import { VERDICTS } from '../../model/rules/rules.js';
-import type { SuiteEvidence } from './verdict.js';
-import { decideVerdict, impactsBehind } from './verdict.js';
+import { type Verdict, VERDICTS } from '../../model/rules/rules.js';
+import { type SuiteEvidence, decideVerdict, impactsBehind } from './verdict.js';
 
 const CLEAN: SuiteEvidence = { impacts: [], gaps: [], tested: true };
 const gaps = ['events were lost'];

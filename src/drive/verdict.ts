@@ -2,6 +2,7 @@
  * The verdict table of `drive` and `learn` (docs/reference/verdicts.md). The suites collect
  * evidence, and no other code turns it into a verdict.
  */
+
 import type { Verdict } from '../../model/rules/rules.js';
 
 /** What is known about whether a violation can lead to a safety failure. */

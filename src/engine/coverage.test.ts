@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../model/nodes/types.js';
-import { runToCompletion } from './search-limits.js';
 import type { Coverage } from './general/coverage/coverage.js';
 import { canonicalText } from './general/plain-data.js';
-import { walkProtocol } from './general/random/random-walk.js';
 import { exploreProtocol } from './general/protocol.js';
+import { walkProtocol } from './general/random/random-walk.js';
+import { runToCompletion } from './search-limits.js';
 
 const send = (type: string) => ({ to: 's', message: { type } });
 

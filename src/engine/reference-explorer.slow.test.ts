@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { propertyNamed } from '../../model/properties/invariants.js';
 import { synodWith } from '../../model/mutants/mutant.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
+import { propertyNamed } from '../../model/properties/invariants.js';
 import { synod } from '../../model/synod.js';
 import { explore } from './reference-explorer.js';
 

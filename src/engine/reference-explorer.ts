@@ -2,11 +2,18 @@
  * The reference model checker that the Paxos engine (engine.ts) and the general engine (protocol.ts)
  * are tested against. It calls the model for every step, without any optimisation.
  */
-import type { Property } from '../../model/properties/properties.js';
+
 import { propertiesOf } from '../../model/properties/invariants.js';
+import type { Property } from '../../model/properties/properties.js';
 import type { ProtocolProperty, Protocol } from '../../model/protocol.js';
-import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
-import { initialCluster, successors } from '../../model/synod.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  type Transition,
+  initialCluster,
+  successors,
+} from '../../model/synod.js';
 
 export interface ReferenceResult {
   readonly distinct: number;

@@ -2,14 +2,19 @@
  * Incrementally reads history entries in EDN or JSON: a sequence of maps, optionally inside one
  * vector, list or array.
  */
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
-import type { Syntax } from './edn.js';
-import { EdnReader, EdnSyntaxError, EdnTruncatedError, tryReading } from './edn.js';
+import { type Syntax, EdnReader, EdnSyntaxError, EdnTruncatedError, tryReading } from './edn.js';
 import { MAX_STEP_CHARACTERS, stepTooLongError } from './limits.js';
-import type { ParsedHistory, Stamp, StepType } from './step.js';
-import { isClientStep, markUnreadable, nameOf } from './step.js';
+import {
+  type ParsedHistory,
+  type Stamp,
+  type StepType,
+  isClientStep,
+  markUnreadable,
+  nameOf,
+} from './step.js';
 
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
 

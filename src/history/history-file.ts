@@ -1,4 +1,5 @@
 /** Reads a history from a file, after checking its size. Requires Node. */
+
 import { statSync } from 'node:fs';
 import { isHeapFull } from '../engine/general/heap.nodejs.js';
 import { openLogFile } from '../trace/files/files.js';

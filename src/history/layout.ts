@@ -1,10 +1,9 @@
 /** Decides whether the values in a history include a key and a version. */
+
 import { traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
-import type { HistoryOptions } from './options.js';
-import { LAYOUT_NAMES } from './options.js';
-import type { Call, HistoryStep } from './step.js';
-import { isEqual, isFlatCas, isPair } from './step.js';
+import { type HistoryOptions, LAYOUT_NAMES } from './options.js';
+import { type Call, type HistoryStep, isEqual, isFlatCas, isPair } from './step.js';
 
 export interface Layout {
   /** True if entries name their register in a field, such as `:key`. */

@@ -1,7 +1,7 @@
 /** The size limits of a history, and a quick test that refuses a larger one before it is parsed. */
+
 import { count } from '../base/base.js';
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 
 export const MAX_STEPS = 4_000_000;
 export const MAX_STEP_CHARACTERS = 2 ** 20;

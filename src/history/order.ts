@@ -1,6 +1,6 @@
 /** Puts a history's steps into real-time order, if its lines contradict their `:index` or `:time`. */
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import type { HistoryStep, ParsedHistory, Stamp } from './step.js';
 
 type StampField = 'index' | 'time';

@@ -2,11 +2,10 @@
  * Reads EDN or JSON history entries from a log file, in which each entry has its own line and may
  * follow a prefix, such as a timestamp.
  */
-import type { Syntax } from './edn.js';
-import { parseEdnValue } from './edn.js';
+
 import { EdnStepReader, entrySyntaxOf } from './edn-steps.js';
-import type { ParsedHistory } from './step.js';
-import { markUnreadable } from './step.js';
+import { type Syntax, parseEdnValue } from './edn.js';
+import { type ParsedHistory, markUnreadable } from './step.js';
 
 const INVOCATION = /:type\s+:invoke\b|"type"\s*:\s*":?invoke"/;
 /** Matches the start of an entry, or one of its fields. */

@@ -1,4 +1,5 @@
 /** The entries of a Jepsen history, in the same form for every file format. */
+
 import { canonicalJson } from '../trace/wire/values.js';
 
 export type StepType = 'invoke' | 'ok' | 'fail' | 'info';

@@ -2,6 +2,7 @@
  * Reads the steps of a Jepsen history: from maps in EDN or JSON (`history.edn`, `history.json`), or
  * from lines of text (`history.txt`, `jepsen.log`). Lines may be wrapped, as by Docker.
  */
+
 import { readLogLines } from '../trace/log-lines/log-lines.js';
 import { peekInput } from '../trace/log-lines/peek.js';
 import { unwrapLog, unwrapSample } from '../trace/log-lines/unwrapped-text.js';
@@ -9,8 +10,7 @@ import { EdnStepReader, entrySyntaxOf } from './edn-steps.js';
 import { MAX_STEP_CHARACTERS, MAX_STEPS, stepTooLongError, tooManyStepsError } from './limits.js';
 import { orderedSteps } from './order.js';
 import { PrefixedStepReader, prefixedSyntaxOf } from './prefixed-steps.js';
-import type { ParsedHistory } from './step.js';
-import { markUnreadable } from './step.js';
+import { type ParsedHistory, markUnreadable } from './step.js';
 import { isTextStep, TextStepReader } from './text-steps.js';
 
 /** A wrapper can split or encode the keywords, so this many characters are always unwrapped. */

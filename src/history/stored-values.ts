@@ -1,4 +1,5 @@
 /** Some systems store a value in another form than the request's, such as with a revision. */
+
 import { canonicalJson } from '../trace/wire/values.js';
 import type { Operation } from './operations.js';
 

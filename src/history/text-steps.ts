@@ -2,10 +2,16 @@
  * Reads history entries from lines of text, as in Jepsen's `history.txt` and `jepsen.log`: the
  * process, type, function, value and an optional error, after any prefix.
  */
-import { EdnReader, tryReading } from './edn.js';
+
 import { stepTypeOf } from './edn-steps.js';
-import type { HistoryStep, ParsedHistory } from './step.js';
-import { isClientStep, markUnreadable, REGISTER_FUNCTIONS } from './step.js';
+import { EdnReader, tryReading } from './edn.js';
+import {
+  type HistoryStep,
+  type ParsedHistory,
+  isClientStep,
+  markUnreadable,
+  REGISTER_FUNCTIONS,
+} from './step.js';
 
 const STEP_START = /(?:^|\s)([^\s{]\S*)\s+:(invoke|ok|fail|info)\s+:(\S+)(?:\s+|$)/;
 /** Match what remains of a client's entry if its line is damaged before the value. */

@@ -8,6 +8,7 @@
  * updates to the versions that a client found but no successful update created. versions.test.ts
  * compares the verdicts with an exhaustive search.
  */
+
 import type { Operation } from './operations.js';
 import { isEqual, isPair } from './step.js';
 

@@ -2,13 +2,13 @@
  * Detects a file's format from its content: a trace, a client history, or an application log for
  * which paxcheck has a built-in map (rules that translate log lines into trace events).
  */
+
 import { isJepsenHistory } from '../history/steps.js';
 import type { LogMap } from '../map/map-file.js';
-import { peekInput } from '../trace/log-lines/peek.js';
 import { openLogFile, openTrace } from '../trace/files/files.js';
 import { peekText, TRACE_FILES } from '../trace/files/folder.js';
-import type { Timestamp } from '../trace/files/timestamps.js';
-import { firstTimestamp } from '../trace/files/timestamps.js';
+import { type Timestamp, firstTimestamp } from '../trace/files/timestamps.js';
+import { peekInput } from '../trace/log-lines/peek.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { EVENT_FIELDS } from '../trace/wire/fields.js';
 import { TRACE_FORMAT } from '../trace/wire/validate.js';

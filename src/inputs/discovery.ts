@@ -3,27 +3,25 @@
  * a file named directly, rotated files are joined, and every skipped file is reported with the
  * reason.
  */
+
 import { statSync } from 'node:fs';
 import type { LogMap } from '../map/map-file.js';
 import type { ReadFile, SkippedFile } from '../report/formats/inputs.js';
 import { noFilesError, notReadableError, openTrace, openTraces } from '../trace/files/files.js';
 import { isNamedAsLog, isNamedAsTrace, listFolder } from '../trace/files/folder.js';
 import { joinRotated } from '../trace/files/joined.js';
-import type { RotatedFile } from '../trace/files/rotation.js';
-import { groupRotatedLogs } from '../trace/files/rotation.js';
+import { type RotatedFile, groupRotatedLogs } from '../trace/files/rotation.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
-import type { InputFailure } from './sources.js';
-import { toInputFailure } from './sources.js';
-import type { InputFileFormat } from './detect-format.js';
 import {
+  type InputFileFormat,
   bestMapAmong,
   detectFormat,
   hasTraceEvents,
   isTextWithoutTraceEvents,
   timestampOf,
 } from './detect-format.js';
-import type { CheckSource } from './sources.js';
 import { isFile } from './paths.js';
+import { type InputFailure, toInputFailure, type CheckSource } from './sources.js';
 import { identityOf, uniqueFiles, unreadFiles } from './unique-files.js';
 
 /**

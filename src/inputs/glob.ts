@@ -2,6 +2,7 @@
  * Matches paths against `*`, `?`, `[0-9]` and `**`. Node 20 has no `fs.glob`, and tinyglobby
  * omits links to folders, whose traces would then go unchecked.
  */
+
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isMacMetadata } from '../base/mac-metadata.js';

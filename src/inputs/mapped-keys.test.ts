@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readMap } from '../map/map-file.js';
+import { CheckRun } from '../cli/check/run.js';
 import { createProgressLine } from '../cli/terminal/progress.js';
+import { readMap } from '../map/map-file.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
 import { sourcesByMap } from './discovery.js';
-import { CheckRun } from '../cli/check/run.js';
 import type { CheckSource } from './sources.js';
 
 const MAP = readMap(

@@ -3,29 +3,27 @@
  * lines into trace events. This module is imported lazily, so that checking plain traces does not
  * load the translation code.
  */
+
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isMacMetadata } from '../base/mac-metadata.js';
 import { plural } from '../base/base.js';
-import { distinguishingNames } from '../map/file-names.js';
+import { isMacMetadata } from '../base/mac-metadata.js';
+import { UsageError } from '../base/usage-error.js';
 import { builtInMap } from '../map/built-in-maps.js';
+import { distinguishingNames } from '../map/file-names.js';
+import { type LogMap, readMap } from '../map/map-file.js';
 import { builtInMapNames } from '../map/map-folder.js';
-import type { LogMap } from '../map/map-file.js';
-import { readMap } from '../map/map-file.js';
 import type { LogFile } from '../map/map.js';
-import type { StoredLogs } from '../map/stored-logs.js';
-import { storeLogs } from '../map/stored-logs.js';
+import { type StoredLogs, storeLogs } from '../map/stored-logs.js';
 import { readTextFile } from '../trace/files/encoding.js';
 import { openLogFile } from '../trace/files/files.js';
 import { groupRotatedLogs } from '../trace/files/rotation.js';
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
-import { didYouMean } from '../trace/parse/spelling.js';
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import { toPrintable, showArgument, showText } from '../trace/parse/show.js';
-import { UsageError } from '../base/usage-error.js';
+import { didYouMean } from '../trace/parse/spelling.js';
 import { timestampOf } from './detect-format.js';
-import type { CheckSource } from './sources.js';
 import { isFile } from './paths.js';
+import type { CheckSource } from './sources.js';
 import { identityOf, uniqueFiles } from './unique-files.js';
 
 const MAX_MAP_BYTES = 2 ** 20;

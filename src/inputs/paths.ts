@@ -1,4 +1,5 @@
 /** Helpers for the paths that the user types. */
+
 import { existsSync, statSync } from 'node:fs';
 
 /** Returns true only for a regular file. `path` may be any text, such as an adapter's argument. */

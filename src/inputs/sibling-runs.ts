@@ -1,4 +1,5 @@
 /** Notices log files that may come from several runs, which a map reads as one cluster. */
+
 import { join, resolve, sep } from 'node:path';
 import { groupBy } from '../../model/util/lists.js';
 import type { InputNote } from '../report/formats/inputs.js';

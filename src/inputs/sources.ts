@@ -1,4 +1,5 @@
 /** The kinds of source that a check reads. */
+
 import type { InputSummary } from '../report/formats/inputs.js';
 import type { TraceSourceFile } from '../trace/files/files.js';
 import type {

@@ -1,4 +1,5 @@
 /** Recognises the names of one file, so that its events are read only once. */
+
 import { lstatSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { groupBy } from '../../model/util/lists.js';

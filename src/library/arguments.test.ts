@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import * as model from '../model.js';
 import * as drive from '../drive.js';
 import * as library from '../index.js';
+import * as model from '../model.js';
 
 const {
   check,

@@ -2,9 +2,10 @@
  * Argument validation for the public functions of `paxcheck` and `paxcheck/drive`. Arguments are
  * validated once, at this boundary, and trusted afterwards.
  */
+
 import { isObject } from '../base/objects.js';
-import { didYouMean, findClosestWord } from '../trace/parse/spelling.js';
 import { showJson, showChoice } from '../trace/parse/show.js';
+import { didYouMean, findClosestWord } from '../trace/parse/spelling.js';
 
 /**
  * Thrown when a library function receives an invalid argument, which is a bug in the calling

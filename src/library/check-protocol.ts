@@ -1,4 +1,5 @@
 /** The public API for checking a trace against a node model. */
+
 import type { Protocol } from '../../model/protocol.js';
 import { isObject } from '../base/objects.js';
 import { checkModelTrace } from '../check/node-model/check.js';

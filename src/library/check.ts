@@ -1,14 +1,15 @@
 /** The public trace-checking API: complete traces, per-node traces, and incremental checking. */
-import { DEFAULT_LIMITS } from '../check/evidence/limits.js';
+
 import type { Verdict } from '../../model/rules/rules.js';
 import { isObject, omitUndefined } from '../base/objects.js';
-import type { Checker, CheckerHeader } from '../check/checker.js';
-import { createChecker as checkerFor } from '../check/checker.js';
+import { type Checker, type CheckerHeader, createChecker as checkerFor } from '../check/checker.js';
+import { DEFAULT_LIMITS } from '../check/evidence/limits.js';
+import { type CheckOptions, type CheckResult, checkTrace, toNodeLogs } from '../check/pipeline.js';
 import { mergeIntoTotalOrder } from '../check/run-in-order.js';
-import type { MinimizedTrace } from '../check/shrink.js';
-import { shrink as shrinkTrace } from '../check/shrink.js';
-import type { CheckTextOptions } from '../report/check/check-report.js';
+import { type MinimizedTrace, shrink as shrinkTrace } from '../check/shrink.js';
+import { checkLogsWithSlips, withSlips } from '../check/slips/slips.js';
 import {
+  type CheckTextOptions,
   checkJson as reportJson,
   describeCheck as reportLines,
 } from '../report/check/check-report.js';
@@ -29,9 +30,6 @@ import {
   objectWithFields,
 } from './arguments.js';
 import { markValidated, traceValidator, toValidTrace } from './validators.js';
-import type { CheckOptions, CheckResult } from '../check/pipeline.js';
-import { checkLogsWithSlips, withSlips } from '../check/slips/slips.js';
-import { checkTrace, toNodeLogs } from '../check/pipeline.js';
 
 const checkOptionsValidator = lenientOptions({
   maxErrors: limitValidator,

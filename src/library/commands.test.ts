@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatItf } from '../convert/to-itf.js';
 import { projectSlotForExport } from '../convert/one-slot.js';
+import { formatItf } from '../convert/to-itf.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check, createChecker, shrink } from './check.js';

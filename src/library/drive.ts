@@ -2,25 +2,24 @@
  * The public API for testing an in-process implementation, equivalent to `paxcheck drive --module`
  * and `paxcheck learn --module`.
  */
+
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../model/rules/rules.js';
 import { isObject, omitUndefined } from '../base/objects.js';
-import type {
-  AcceptorModule,
-  AcceptorReport,
-  ClusterModule,
-  ClusterReport,
-  DriveClusterOptions,
-  DriveOptions,
-  FactoryName,
-  Learned,
-  NodeModule,
-  RoleDriveOptions,
-  RoleReport,
-  AnyReport,
-} from '../drive/drive.js';
 import {
+  type AcceptorModule,
+  type AcceptorReport,
+  type ClusterModule,
+  type ClusterReport,
+  type DriveClusterOptions,
+  type DriveOptions,
+  type FactoryName,
+  type Learned,
+  type NodeModule,
+  type RoleDriveOptions,
+  type RoleReport,
+  type AnyReport,
   CLUSTER_DEFAULTS,
   exportsFactory,
   readModule,
@@ -32,8 +31,8 @@ import {
   SUITE_DEFAULTS,
   describeAnyReport,
 } from '../drive/drive.js';
-import type { Validator } from './arguments.js';
 import {
+  type Validator,
   functionValidator,
   stringValidator,
   validateArguments,

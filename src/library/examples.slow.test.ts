@@ -1,7 +1,8 @@
 /** Runs the examples in the library's doc comments and checks each `expression; // => value`. */
+
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
 import ts from 'typescript';
+import { expect, it } from 'vitest';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';

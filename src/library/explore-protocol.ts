@@ -1,9 +1,13 @@
 /** The public API of the general model checker. */
+
 import type { Protocol } from '../../model/protocol.js';
 import { omitUndefined } from '../base/objects.js';
 import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap.nodejs.js';
-import type { ProtocolOptions, ProtocolSearchResult } from '../engine/general/protocol.js';
-import { exploreProtocol as search } from '../engine/general/protocol.js';
+import {
+  type ProtocolOptions,
+  type ProtocolSearchResult,
+  exploreProtocol as search,
+} from '../engine/general/protocol.js';
 import {
   booleanValidator,
   functionValidator,

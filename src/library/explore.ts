@@ -1,4 +1,5 @@
 /** The public model-checking API. */
+
 import type { AcceptorMachine } from '../../model/acceptor.js';
 import type { Leader } from '../../model/leader.js';
 import { synodWith } from '../../model/mutants/mutant.js';
@@ -7,13 +8,12 @@ import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
 import type { Quorums } from '../../model/quorum.js';
 import type { Verdict } from '../../model/rules/rules.js';
-import type { Synod } from '../../model/synod.js';
-import { synod } from '../../model/synod.js';
+import { type Synod, synod } from '../../model/synod.js';
 import type { Names } from '../../model/types.js';
 import { isObject, omitUndefined } from '../base/objects.js';
+import type { Run } from '../engine/paxos/counterexample/run.js';
 import { exploreCustomCluster } from '../engine/paxos/custom-cluster.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/paxos/engine.js';
-import type { Run } from '../engine/paxos/counterexample/run.js';
 import { adaptToProtocol } from '../engine/paxos/invariants/selection.js';
 import { exploreJson as reportJson } from '../report/explore/explore-json.js';
 import { synodModel } from '../report/explore/synod-model.js';

@@ -1,14 +1,13 @@
 /** The public API for reading and writing traces, and for deriving them from runs of the model. */
-import { stringifyWithBigInts } from '../base/exact-json.js';
+
 import { modelProfileOf } from '../../model/profiles.js';
 import type { Synod } from '../../model/synod.js';
+import { stringifyWithBigInts } from '../base/exact-json.js';
 import { isObject, omitUndefined } from '../base/objects.js';
 import { describeEvent as eventText } from '../report/text/event.js';
 import { traceOfRegisterRun } from '../trace/from-register-run.js';
-import type { RunLike, RunTraceOptions } from '../trace/from-run.js';
-import { traceOfRun as traceOf } from '../trace/from-run.js';
-import type { ReadLimits, Trace } from '../trace/trace.js';
-import { readTraces as read } from '../trace/trace.js';
+import { type RunLike, type RunTraceOptions, traceOfRun as traceOf } from '../trace/from-run.js';
+import { type ReadLimits, type Trace, readTraces as read } from '../trace/trace.js';
 import { EVENT_KINDS } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace as write } from '../trace/write.js';

@@ -1,12 +1,13 @@
 /** Validators shared by several library functions, for protocols, runs and traces. */
+
 import { stringifyWithBigInts } from '../base/exact-json.js';
 import { isObject, isSameJson } from '../base/objects.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from '../trace/wire/fields.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
-import type { Validator } from './arguments.js';
 import {
+  type Validator,
   functionValidator,
   oneOf,
   stringValidator,

@@ -3,11 +3,10 @@ import { describe, expect, it, test } from 'vitest';
 import { checkAll } from '../library/check.js';
 import { sampleOf } from '../testing/sample.js';
 import { readTraces } from '../trace/trace.js';
-import { distinguishingNames } from './file-names.js';
 import { builtInMap, detectMap } from './built-in-maps.js';
+import { distinguishingNames } from './file-names.js';
 import { builtInMapNames } from './map-folder.js';
-import { asTraceFile, mapLogs } from './map.js';
-import type { LogFile } from './map.js';
+import { asTraceFile, mapLogs, type LogFile } from './map.js';
 
 /**
  * Returns the log files of one sample run. In the samples file, each log starts with a line `===

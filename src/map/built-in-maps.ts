@@ -1,8 +1,7 @@
 /** Loads the built-in maps and detects which one fits a log file. Requires Node. */
-import type { LogContent } from './detect-map.js';
-import { bestMapFor } from './detect-map.js';
-import type { LogMap } from './map-file.js';
-import { readMap } from './map-file.js';
+
+import { type LogContent, bestMapFor } from './detect-map.js';
+import { type LogMap, readMap } from './map-file.js';
 import { builtInMapNames, builtInMapText } from './map-folder.js';
 
 /**

@@ -3,12 +3,12 @@
  * lines about messaging and storage were removed. In each rollback recording, node 2 was restored
  * from an older disk image, and a client confirmed that acknowledged writes were lost.
  */
+
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { builtInMap, detectMap } from './built-in-maps.js';
-import type { LogTexts } from './testing/check-logs.js';
-import { checkLogs } from './testing/check-logs.js';
+import { type LogTexts, checkLogs } from './testing/check-logs.js';
 
 const MAP = builtInMap('cassandra-log')!;
 

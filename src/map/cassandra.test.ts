@@ -3,6 +3,7 @@
  * messaging and storage were removed from the recordings. The expected keys are those of the
  * recorded statements, and the clients confirmed the lost writes in the rollback recordings.
  */
+
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';

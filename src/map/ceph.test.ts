@@ -2,10 +2,10 @@
  * Tests the built-in Ceph map. The log lines are worded as Ceph 16.2 writes them, and the expected
  * events follow from Ceph's protocol.
  */
+
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
+import { type Trace, readTraces } from '../trace/trace.js';
 import { builtInMap, detectMap } from './built-in-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
 

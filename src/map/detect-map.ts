@@ -2,13 +2,13 @@
  * Detects which map fits a log file. Only patterns are matched, so the result depends neither on
  * the file's name nor on lines in other files. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import { unwrapLog } from '../trace/log-lines/unwrapped-text.js';
 import { TraceError } from '../trace/parse/errors.js';
-import { requiredLiterals } from './syntax/literals.js';
 import type { LogMap } from './map-file.js';
-import type { LogRecord } from './records.js';
-import { readRecords } from './records.js';
+import { type LogRecord, readRecords } from './records.js';
+import { requiredLiterals } from './syntax/literals.js';
 import { runWithTimeout } from './syntax/timeout.nodejs.js';
 
 /** A decompressed log file: its bytes, or a function that reads them from the start. */

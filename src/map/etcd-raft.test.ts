@@ -1,4 +1,5 @@
 /** Tests which traced responses the map `etcd-raft` counts, and whose. */
+
 import { describe, expect, it } from 'vitest';
 import { builtInMap } from './built-in-maps.js';
 import { checkLogs } from './testing/check-logs.js';

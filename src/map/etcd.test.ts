@@ -1,15 +1,14 @@
 /** Tests the map `etcd` on the Raft lines of log files that etcd 3.4.23 wrote. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { checkNodeLogs, toNodeLogs } from '../check/pipeline.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
+import { type Trace, readTraces } from '../trace/trace.js';
 import { builtInMap, detectMap } from './built-in-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
-import type { LogTexts } from './testing/check-logs.js';
-import { checkLogs } from './testing/check-logs.js';
+import { type LogTexts, checkLogs } from './testing/check-logs.js';
 
 const ETCD = builtInMap('etcd')!;
 const HEALTHY_RUNS = [

@@ -1,9 +1,9 @@
 /** Checks every sample of every built-in map, as it is and as operators export it. */
+
 import { describe, expect, it } from 'vitest';
 import { builtInMap } from './built-in-maps.js';
 import { builtInMapNames } from './map-folder.js';
-import type { LogTexts } from './testing/check-logs.js';
-import { checkLogs } from './testing/check-logs.js';
+import { type LogTexts, checkLogs } from './testing/check-logs.js';
 import { exportLogs, EXPORTS } from './testing/exports.js';
 import { loadSamples } from './testing/samples.js';
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readMap } from './map-file.js';
-import type { LogTexts } from './testing/check-logs.js';
-import { checkLogs } from './testing/check-logs.js';
+import { type LogTexts, checkLogs } from './testing/check-logs.js';
 
 const mapWith = (settings = '') =>
   readMap(

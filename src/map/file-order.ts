@@ -1,12 +1,13 @@
 /** Groups the log files of one trace, which time-order.ts has put in order wherever it could. */
+
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
 import type { LogFileName } from './interpreter.js';
+import { hasReplies } from './replies/fields.js';
 import { groupBySharedKeys } from './timeline/groups.js';
 import type { TraceCollector } from './trace-collector.js';
-import { hasReplies } from './replies/fields.js';
 
 export interface FileOrder {
   /** The map's order, or `per-node` if the files cannot give the total order that it declares. */

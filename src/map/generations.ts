@@ -3,6 +3,7 @@
  * A node may miss a whole generation, so no single log file can count them. This module therefore
  * uses the times of all nodes' events, and gives each generation its own range of slots.
  */
+
 import { findFirstIndex } from '../../model/util/lists.js';
 import type { MappedEvent } from './interpreter.js';
 

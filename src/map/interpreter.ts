@@ -2,24 +2,25 @@
  * Turns the records of log files into events by applying a map's rules. A value that a pattern
  * captures stays available to later records until the same name is captured again.
  */
+
 import { traceError } from '../trace/parse/errors.js';
 import { showJson, showText } from '../trace/parse/show.js';
 import { validateMappedEvent } from './fields/event-check.js';
+import { type MemberFields, parseMemberFields } from './fields/member-lists.js';
+import { requestIdOf, requestIdsOf } from './fields/request-lists.js';
 import { distinguishingNames } from './file-names.js';
 import type { JoinTable } from './joins.js';
 import type { LineRule, LogMap } from './map-file.js';
-import { OPERATORS, parseInteger } from './syntax/operators.js';
-import type { MatchedRecord, RuleMatch } from './matcher.js';
-import { groupsOf } from './matcher.js';
+import { type MatchedRecord, type RuleMatch, groupsOf } from './matcher.js';
 import type { MemberList } from './members.js';
 import type { LogRecord } from './records.js';
-import type { MemberFields } from './fields/member-lists.js';
-import { parseMemberFields } from './fields/member-lists.js';
-import { requestIdOf, requestIdsOf } from './fields/request-lists.js';
 import type { MemoryLimits } from './storage/memory-limits.js';
 import { SpillingMap } from './storage/spilling-map.js';
-import type { Captures, CaptureLayers, ListCaptures } from './syntax/templates.js';
+import { OPERATORS, parseInteger } from './syntax/operators.js';
 import {
+  type Captures,
+  type CaptureLayers,
+  type ListCaptures,
   fillTemplate,
   fillNestedTemplates,
   tryFillTemplate,

@@ -1,8 +1,8 @@
 /** Implements a map's `join`: captures that records with the same id share across all log files. */
+
 import type { MapFile } from '../trace/wire/wire.js';
 import { SpillingMap } from './storage/spilling-map.js';
-import type { CaptureLayers, Captures } from './syntax/templates.js';
-import { tryFillTemplate } from './syntax/templates.js';
+import { type CaptureLayers, type Captures, tryFillTemplate } from './syntax/templates.js';
 
 /** Stands for the value of an id that has several different values. */
 const AMBIGUOUS = false;

@@ -1,25 +1,23 @@
 /** Parses and validates a map in YAML or JSON, and reports errors with their line. */
-import type { ValidateFunction } from 'ajv/dist/2020.js';
-import { Ajv2020 } from 'ajv/dist/2020.js';
-import type { Document } from 'yaml';
-import { LineCounter, parseDocument } from 'yaml';
+
+import { type ValidateFunction, Ajv2020 } from 'ajv/dist/2020.js';
+import { type Document, LineCounter, parseDocument } from 'yaml';
 import { isExceptionId } from '../../model/rules/exceptions.js';
 import schema from '../../spec/schema/map.schema.json' with { type: 'json' };
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
-import { didYouMean } from '../trace/parse/spelling.js';
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import { showJson, showPath, showText } from '../trace/parse/show.js';
+import { didYouMean } from '../trace/parse/spelling.js';
 import { EVENT_FIELDS, EVENT_KINDS, REQUIRED_FIELDS } from '../trace/wire/fields.js';
-import { EPOCH_FIELDS, SLOT_KINDS } from '../trace/wire/slots.js';
 import { isMultiPaxos, isRegister, isWholeLog } from '../trace/wire/profiles.js';
-import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
-import type { MapFile, MapLine } from '../trace/wire/wire.js';
+import { EPOCH_FIELDS, SLOT_KINDS } from '../trace/wire/slots.js';
 import { suggestException } from '../trace/wire/validate.js';
 import { isCommandKind } from '../trace/wire/versions.js';
+import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
+import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { builtInMapNames, builtInMapText } from './map-folder.js';
+import { REPLY_FIELDS, REQUIRED_REPLY_FIELDS } from './replies/fields.js';
 import { OPERATORS } from './syntax/operators.js';
 import { compilePattern } from './syntax/patterns.js';
-import { REPLY_FIELDS, REQUIRED_REPLY_FIELDS } from './replies/fields.js';
 
 /**
  * A rule that converts matching log lines to events: one entry of a log map's `lines` list, with

@@ -1,4 +1,5 @@
 /** Reads the files of the built-in maps. Requires Node. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { isMacMetadata } from '../base/mac-metadata.js';
 

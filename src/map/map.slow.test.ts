@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
+import { readTraces } from '../trace/trace.js';
+import { detectMap } from './built-in-maps.js';
 import { sortBallotNames } from './fields/ballots.js';
 import type { MappedEvent } from './interpreter.js';
-import { detectMap } from './built-in-maps.js';
 import { readMap } from './map-file.js';
-import { asTraceFile, mapLogs } from './map.js';
-import type { LogFile } from './map.js';
-import { readTraces } from '../trace/trace.js';
+import { asTraceFile, mapLogs, type LogFile } from './map.js';
 
 const splitIntoTwoChunks = async function* (text: string) {
   yield Buffer.from(text.slice(0, 37));

@@ -8,23 +8,24 @@
  * writes it. The built-in maps are in maps/, with sample log files in samples/, and propose/ drafts
  * a new map. time-order.ts repeats the mapping if timeline/ finds files out of order or lines twice.
  */
+
 import { traceError } from '../trace/parse/errors.js';
-import type { MappedEvent, RecordResult } from './interpreter.js';
-import { EMPTY_RESULT, MapInterpreter } from './interpreter.js';
+import {
+  type MappedEvent,
+  type RecordResult,
+  EMPTY_RESULT,
+  MapInterpreter,
+} from './interpreter.js';
 import { JoinTable } from './joins.js';
 import type { LineRule, LogMap } from './map-file.js';
-import type { LogFile, TraceFacts } from './mapping-pass.js';
-import { MappingPass } from './mapping-pass.js';
-import type { LogRecord } from './records.js';
-import { readRecords } from './records.js';
-import { TraceCollector } from './trace-collector.js';
-import { mappedTraceLines } from './trace-lines.js';
-import type { RecordSource } from './record-order.js';
-import { afterCollectingJoins, matchLogs } from './record-order.js';
-import type { MemoryLimits } from './storage/memory-limits.js';
-import { NO_MEMORY_LIMITS } from './storage/memory-limits.js';
+import { type LogFile, type TraceFacts, MappingPass } from './mapping-pass.js';
+import { type RecordSource, afterCollectingJoins, matchLogs } from './record-order.js';
+import { type LogRecord, readRecords } from './records.js';
+import { type MemoryLimits, NO_MEMORY_LIMITS } from './storage/memory-limits.js';
 import { readInTimeOrder } from './time-order.js';
 import type { Survey } from './timeline/survey.js';
+import { TraceCollector } from './trace-collector.js';
+import { mappedTraceLines } from './trace-lines.js';
 
 export type { LogFile } from './mapping-pass.js';
 

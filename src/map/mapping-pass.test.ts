@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
 import { provenanceOf } from '../trace/provenance.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
+import { type Trace, readTraces } from '../trace/trace.js';
 import { readMap } from './map-file.js';
 import type { LogFile } from './map.js';
 import { storeLogs } from './stored-logs.js';

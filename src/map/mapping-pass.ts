@@ -2,15 +2,13 @@
  * Holds what all traces of a set of log files share, such as the members and the unreadable records
  * without a trace. It keeps nothing for each trace, so its size does not depend on their number.
  */
+
 import { increment } from '../base/counts.js';
 import type { MapProvenance } from '../trace/provenance.js';
-import type { FileOrder } from './file-order.js';
-import { orderFiles } from './file-order.js';
+import { type FileOrder, orderFiles } from './file-order.js';
 import type { LogFileName, MappedEvent, RecordResult } from './interpreter.js';
-import type { LogMap } from './map-file.js';
-import { limitationsOf } from './map-file.js';
-import type { Membership } from './members.js';
-import { MembershipTracker } from './members.js';
+import { type LogMap, limitationsOf } from './map-file.js';
+import { type Membership, MembershipTracker } from './members.js';
 import type { LogRecord } from './records.js';
 import type { LineRange } from './timeline/copies.js';
 import type { ReadFile, TraceCollector, TraceEntry } from './trace-collector.js';

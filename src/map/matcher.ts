@@ -1,9 +1,9 @@
 /** Matches log records against a map's patterns. Matching needs no state from other records. */
+
 import { traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
 import type { LineRule, LogMap } from './map-file.js';
-import type { LogRecord } from './records.js';
-import { MAX_RECORD_LENGTH } from './records.js';
+import { type LogRecord, MAX_RECORD_LENGTH } from './records.js';
 import type { Captures, ListCaptures } from './syntax/templates.js';
 import { runWithTimeout } from './syntax/timeout.nodejs.js';
 

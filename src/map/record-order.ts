@@ -1,13 +1,12 @@
 /** Reads the records that a map matches, in the order in which its rules must see them. */
-import type { TraceError } from '../trace/parse/errors.js';
-import { traceError } from '../trace/parse/errors.js';
+
+import { type TraceError, traceError } from '../trace/parse/errors.js';
 import { momentSortKey } from './fields/ballots.js';
 import { MapInterpreter } from './interpreter.js';
 import type { JoinTable } from './joins.js';
 import type { LogMap } from './map-file.js';
 import type { LogFile } from './mapping-pass.js';
-import type { MatchedRecord } from './matcher.js';
-import { matchRecords } from './matcher.js';
+import { type MatchedRecord, matchRecords } from './matcher.js';
 import type { LogRecord } from './records.js';
 import { EventStore } from './storage/event-store.js';
 import type { MemoryLimits } from './storage/memory-limits.js';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { inChunks, WRAPPERS } from '../trace/log-lines/testing/wrap.js';
-import type { LogRecord } from './records.js';
-import { readRecords } from './records.js';
+import { type LogRecord, readRecords } from './records.js';
 
 async function recordsOf(
   lines: readonly string[],

@@ -2,13 +2,12 @@
  * Turns the lines of a log file into records: single lines, multi-line entries, JSON lines with
  * fields, or table rows with columns.
  */
+
 import { findDropNotice } from '../trace/log-lines/dropped-records.js';
 import { findJsonInLine } from '../trace/log-lines/json-lines.js';
-import type { LogLine, LogLineOptions } from '../trace/log-lines/log-lines.js';
-import { readLogLines } from '../trace/log-lines/log-lines.js';
+import { type LogLine, type LogLineOptions, readLogLines } from '../trace/log-lines/log-lines.js';
 import { logfmtMessage, parseLogfmt } from '../trace/log-lines/logfmt.js';
-import type { TableRow } from '../trace/log-lines/tables.js';
-import { indexOfHeading, TableReader } from '../trace/log-lines/tables.js';
+import { type TableRow, indexOfHeading, TableReader } from '../trace/log-lines/tables.js';
 import type { MapFile } from '../trace/wire/wire.js';
 import type { LogMap } from './map-file.js';
 

@@ -1,4 +1,5 @@
 /** Tests `reply` events with a small log format. Acceptor a has the address A, and so on. */
+
 import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../testing/sample.js';
 import { readMap } from './map-file.js';

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
-import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
+import { type Trace, readTraces } from '../trace/trace.js';
 import { readMap } from './map-file.js';
 import { storeLogs } from './stored-logs.js';
 

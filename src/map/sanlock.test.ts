@@ -2,6 +2,7 @@
  * The recordings in samples/sanlock come from `npm run test:systems -- sanlock --save FOLDER`, which
  * confirms each fault through sanlock's client.
  */
+
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';

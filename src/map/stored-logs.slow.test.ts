@@ -1,17 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { readTraces } from '../trace/trace.js';
-import type { Trace } from '../trace/trace.js';
-import { EventStore } from './storage/event-store.js';
-import { distinguishingNames } from './file-names.js';
+import { readTraces, type Trace } from '../trace/trace.js';
 import { builtInMap } from './built-in-maps.js';
-import { requiredLiterals } from './syntax/literals.js';
-import { readMap } from './map-file.js';
-import type { LogMap } from './map-file.js';
-import type { LogFile } from './map.js';
-import { asTraceFile, mapLogs } from './map.js';
+import { distinguishingNames } from './file-names.js';
+import { readMap, type LogMap } from './map-file.js';
+import { type LogFile, asTraceFile, mapLogs } from './map.js';
+import { EventStore } from './storage/event-store.js';
 import type { MemoryLimits } from './storage/memory-limits.js';
 import { storeLogs } from './stored-logs.js';
+import { requiredLiterals } from './syntax/literals.js';
 
 type Logs = Readonly<Record<string, string>>;
 

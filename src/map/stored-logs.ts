@@ -4,21 +4,18 @@
  * decoding. map.ts is the simple in-memory implementation, and stored-logs.slow.test.ts compares
  * the two.
  */
+
 import { Spool } from '../trace/files/spool.js';
-import type { MemoryLimits } from './storage/memory-limits.js';
-import { DEFAULT_MEMORY_LIMITS } from './storage/memory-limits.js';
-import { EventStore } from './storage/event-store.js';
 import type { MappedEvent } from './interpreter.js';
-import { requiredLiterals } from './syntax/literals.js';
-import type { LogFile } from './map.js';
-import { interpretLogs } from './map.js';
 import type { LineRule, LogMap } from './map-file.js';
+import { type LogFile, interpretLogs } from './map.js';
 import { MappingPass } from './mapping-pass.js';
-import type { LogRecord } from './records.js';
-import { readRecords } from './records.js';
+import { type LogRecord, readRecords } from './records.js';
+import { EventStore } from './storage/event-store.js';
+import { type MemoryLimits, DEFAULT_MEMORY_LIMITS } from './storage/memory-limits.js';
 import { Sorter } from './storage/sorter.js';
-import type { StoredPart } from './stored-trace.js';
-import { StoredTrace } from './stored-trace.js';
+import { type StoredPart, StoredTrace } from './stored-trace.js';
+import { requiredLiterals } from './syntax/literals.js';
 import { readInTimeOrder } from './time-order.js';
 import type { Survey } from './timeline/survey.js';
 import type { TraceEntry } from './trace-collector.js';

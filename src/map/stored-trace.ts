@@ -1,4 +1,5 @@
 /** Buffers the events of one mapped trace, and serializes them when the trace is read. */
+
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
@@ -6,16 +7,15 @@ import type { MappedEvent } from './interpreter.js';
 import type { LogMap } from './map-file.js';
 import { encodeLines } from './map.js';
 import type { MappingPass } from './mapping-pass.js';
+import { hasReplies } from './replies/fields.js';
 import type { EventStore } from './storage/event-store.js';
-import type { TraceEntry } from './trace-collector.js';
-import { TraceCollector } from './trace-collector.js';
+import { type TraceEntry, TraceCollector } from './trace-collector.js';
 import {
   hasSelfContainedEvents,
   MappedTraceWriter,
   needsSorting,
   serializeSelfContainedEvent,
 } from './trace-lines.js';
-import { hasReplies } from './replies/fields.js';
 
 /** A part of one trace: the events that come from the log files of one group of nodes. */
 export interface StoredPart {

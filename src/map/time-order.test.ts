@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readMap } from './map-file.js';
-import type { LogTexts } from './testing/check-logs.js';
-import { tracesOf } from './testing/check-logs.js';
+import { type LogTexts, tracesOf } from './testing/check-logs.js';
 
 const MAP = readMap(
   `format: paxcheck-map

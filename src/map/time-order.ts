@@ -3,13 +3,12 @@
  * can tell which node wrote a line, so the files are first read as given. They are read again only
  * if the timestamps call for it.
  */
+
 import { Spool } from '../trace/files/spool.js';
 import { distinguishingNames } from './file-names.js';
 import type { LogFile } from './mapping-pass.js';
-import type { PlannedFile } from './timeline/plan.js';
-import { planReading } from './timeline/plan.js';
-import type { SurveyedFile } from './timeline/survey.js';
-import { Survey } from './timeline/survey.js';
+import { type PlannedFile, planReading } from './timeline/plan.js';
+import { type SurveyedFile, Survey } from './timeline/survey.js';
 
 type ReopenableLog = LogFile & Required<Pick<LogFile, 'reopen'>>;
 

@@ -2,6 +2,7 @@
  * Collects what the log records contribute to one trace, and inserts the gaps between files and at
  * dropped lines. It needs nothing from other traces, so traces can be collected one after another.
  */
+
 import { increment } from '../base/counts.js';
 import type { LogFileName, MappedEvent } from './interpreter.js';
 

@@ -2,20 +2,20 @@
  * Serializes mapped events as a trace: a header, then the events, with omitted values filled in
  * where the logs determine them.
  */
-import { SLOT_KINDS } from '../trace/wire/slots.js';
+
 import { isMultiPaxos, traceProfileOf } from '../trace/wire/profiles.js';
-import type { MapFile } from '../trace/wire/wire.js';
+import { SLOT_KINDS } from '../trace/wire/slots.js';
 import { versionNeededBy } from '../trace/wire/versions.js';
+import type { MapFile } from '../trace/wire/wire.js';
 import { sortBallotNames } from './fields/ballots.js';
 import { separateGenerations } from './generations.js';
 import type { MappedEvent } from './interpreter.js';
 import { acceptorPatternOf } from './map-file.js';
-import { compilePattern } from './syntax/patterns.js';
-import type { CombinedTrace } from './replies/combine.js';
-import { combineReplies } from './replies/combine.js';
 import type { TraceFacts } from './mapping-pass.js';
-import { ValueResolver } from './values.js';
+import { type CombinedTrace, combineReplies } from './replies/combine.js';
 import { hasReplies } from './replies/fields.js';
+import { compilePattern } from './syntax/patterns.js';
+import { ValueResolver } from './values.js';
 
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 

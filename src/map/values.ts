@@ -4,10 +4,11 @@
  * another. A value that the log files do not determine stays unknown, and the checker reports it as
  * unknown.
  */
+
+import { isRegister } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
 import { sortBallotNames } from './fields/ballots.js';
 import type { MappedEvent } from './interpreter.js';
-import { isRegister } from '../trace/wire/profiles.js';
 
 type Slot = string | undefined;
 

@@ -4,15 +4,15 @@
  * The counterexample is a state that satisfies the invariant and has a successor that does not.
  * That state need not be reachable.
  */
+
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { modelProfileOf } from '../../model/profiles.js';
-import type { Quorums } from '../../model/quorum.js';
-import { flexible, majorities } from '../../model/quorum.js';
+import { type Quorums, flexible, majorities } from '../../model/quorum.js';
 import type { Cluster } from '../../model/synod.js';
-import type { Formula } from './formula/formula.js';
-import { and } from './formula/formula.js';
-import type { GroundFormula, Scope } from './formula/ground.js';
+import { type Formula, and } from './formula/formula.js';
 import {
+  type GroundFormula,
+  type Scope,
   assignments,
   ground,
   groundAnd,
@@ -21,11 +21,14 @@ import {
   groundToSmt,
   propositionsIn,
 } from './formula/ground.js';
+import type { Solver } from './formula/solver.js';
 import type { Obligation } from './obligations.js';
 import type { QuorumRule } from './system/invariant.js';
-import type { Solver } from './formula/solver.js';
-import type { Interpretation } from './system/structure.js';
-import { findFalsifyingAssignment, interpretationAfter } from './system/structure.js';
+import {
+  type Interpretation,
+  findFalsifyingAssignment,
+  interpretationAfter,
+} from './system/structure.js';
 import type { System } from './system/system.js';
 import { READABLE_STATE, wellFormed } from './system/well-formed.js';
 

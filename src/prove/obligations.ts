@@ -3,21 +3,29 @@
  * must be unsatisfiable. The exception is the kind `possible`, which checks that a transition can
  * occur and must be satisfiable.
  */
+
 import { modelProfileOf } from '../../model/profiles.js';
-import type { Formula, Term } from './formula/formula.js';
-import { and, not } from './formula/formula.js';
+import { type Formula, type Term, and, not } from './formula/formula.js';
 import { alternations, findCyclicSort } from './formula/fragment.js';
-import type { QuorumRule } from './system/invariant.js';
-import type { SortNames } from './formula/smt.js';
 import {
+  type SortNames,
   SHARED_QUORUM_SORT,
   SEPARATE_QUORUM_SORTS,
   smtFile,
   valuesAreBallots,
 } from './formula/smt.js';
+import type { QuorumRule } from './system/invariant.js';
 import { refinementClaims } from './system/refinement.js';
-import type { Clause, Conditions, Move, Refinement, System } from './system/system.js';
-import { afterMove, initially, signatureOf } from './system/system.js';
+import {
+  type Clause,
+  type Conditions,
+  type Move,
+  type Refinement,
+  type System,
+  afterMove,
+  initially,
+  signatureOf,
+} from './system/system.js';
 
 /**
  * The kinds of proof obligation.

@@ -2,12 +2,17 @@
  * Discharges the proof obligations of a system, and searches for a small counterexample to each
  * obligation that fails.
  */
-import type { Counterexample } from './counterexample.js';
-import { findCounterexample } from './counterexample.js';
-import type { Obligation } from './obligations.js';
-import { obligationsOf, smtOf, sortNamesFor, undecidableSort } from './obligations.js';
-import type { QuorumRule } from './system/invariant.js';
+
+import { type Counterexample, findCounterexample } from './counterexample.js';
 import type { SolverAnswer, SolverResult, Solver } from './formula/solver.js';
+import {
+  type Obligation,
+  obligationsOf,
+  smtOf,
+  sortNamesFor,
+  undecidableSort,
+} from './obligations.js';
+import type { QuorumRule } from './system/invariant.js';
 import type { System } from './system/system.js';
 
 /**

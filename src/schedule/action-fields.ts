@@ -1,14 +1,13 @@
 /** Validates an action of a schedule file against its row in actions.ts. */
+
 import { stringifyExactJson } from '../base/exact-json.js';
 import { isObject } from '../base/objects.js';
+import { truncateText } from '../base/truncate-text.js';
 import { REGISTER_OPERATION_TYPES } from '../trace/client-request.js';
 import { isSafeJson } from '../trace/parse/scan.js';
 import { didYouMean } from '../trace/parse/spelling.js';
-import { truncateText } from '../base/truncate-text.js';
-import type { FieldType } from './actions.js';
-import { ACTIONS, fieldsOf } from './actions.js';
-import type { NodeAction } from './schedule.js';
-import { SIMULATOR_VERSION, cutOf } from './schedule.js';
+import { type FieldType, ACTIONS, fieldsOf } from './actions.js';
+import { type NodeAction, SIMULATOR_VERSION, cutOf } from './schedule.js';
 
 const MAX_VALUE_CHARS = 100;
 

@@ -2,9 +2,10 @@
  * Describes each action of a schedule once, for the parser, the reports, the page and the shrinker.
  * `DrivenCluster` performs them.
  */
+
+import { joinWithAnd } from '../base/join-with-and.js';
 import { formatClientRequest } from '../trace/client-request.js';
 import type { Envelope, NodeAction } from './schedule.js';
-import { joinWithAnd } from '../base/join-with-and.js';
 
 /** action-fields.ts checks each type. The shrinker renames the fields of type `node`. */
 export type FieldType =

@@ -1,7 +1,7 @@
 /** Validates the recording in a schedule file. */
+
 import { isObject } from '../base/objects.js';
-import type { Schedule } from './schedule.js';
-import { idsOf } from './schedule.js';
+import { type Schedule, idsOf } from './schedule.js';
 
 /** Describes why the value at this path is invalid, or returns undefined if it is valid. */
 type Check = (value: unknown, path: string) => string | undefined;

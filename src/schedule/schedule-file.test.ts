@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeAction, Schedule } from './schedule.js';
-import { readSchedule } from './schedule-file.js';
 import { formatNodeAction } from '../report/schedule/action-text.js';
+import { readSchedule } from './schedule-file.js';
+import type { NodeAction, Schedule } from './schedule.js';
 
 const scheduleJson = (actions: readonly unknown[]): string =>
   JSON.stringify({ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions });

@@ -1,10 +1,17 @@
 /** Reads and writes schedule files. */
+
 import { parseExactJson, stringifyExactJson } from '../base/exact-json.js';
 import { isNestedDeeperThan, isObject } from '../base/objects.js';
 import { findActionProblem, formatTruncated, isCount } from './action-fields.js';
 import { findRecordingProblem } from './recording-problem.js';
-import type { Envelope, Schedule } from './schedule.js';
-import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from './schedule.js';
+import {
+  type Envelope,
+  type Schedule,
+  MAX_NAMED_NODES,
+  MAX_NODES,
+  idsOf,
+  isNodeName,
+} from './schedule.js';
 
 /** More than any adapter may send. Readers traverse messages and states recursively. */
 const MAX_DEPTH = 200;

@@ -2,6 +2,7 @@
  * A schedule is the list of actions that the test harness applies to a cluster. A schedule
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
+
 import type { ClientRequest } from '../trace/client-request.js';
 import type {
   InitSettings,

@@ -1,4 +1,5 @@
 // Vitest's global setup: bundles the programs that the tests start (see bundled.mjs).
+
 import { rmSync } from 'node:fs';
 import { bundle } from '../tools/build/bundle.mjs';
 import { bundled } from './bundled.mjs';

@@ -1,5 +1,6 @@
 // Tests start programs from the bundle that bundle-tests.mjs writes, because starting from the
 // sources takes five times as long.
+
 import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
 

@@ -1,4 +1,5 @@
 // A test that cannot run on every machine names what it needs, as in `{ tags: 'needs-symlinks' }`.
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

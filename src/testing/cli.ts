@@ -1,6 +1,6 @@
 /** Starts paxcheck's command line in a process of its own, for integration tests. */
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { spawn, spawnSync } from 'node:child_process';
+
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import process from 'node:process';
 import { bundled } from './bundled.mjs';

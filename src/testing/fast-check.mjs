@@ -1,4 +1,5 @@
 // Seeds fast-check. Vitest runs this file before each test file.
+
 import fc from 'fast-check';
 import { seed } from './seed.mjs';
 

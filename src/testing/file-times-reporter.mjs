@@ -1,4 +1,5 @@
 // Appends the seconds that each test file took to a list, whose largest entries .ci/run prints.
+
 import { appendFileSync } from 'node:fs';
 
 /**

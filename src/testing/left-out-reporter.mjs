@@ -1,5 +1,6 @@
 // Lists the files in which no test ran, although this machine could run one. .ci/run then runs
 // them by name, which includes their long tests.
+
 import { writeFileSync } from 'node:fs';
 
 /** @param {import('vitest/node').TestModule} module */

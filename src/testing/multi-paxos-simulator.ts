@@ -2,13 +2,14 @@
  * A minimal Multi-Paxos simulator that generates the trace of a correct cluster, or of one with an
  * injected bug.
  */
-import type { ReportedVote, TraceEvent } from '../trace/wire/wire.js';
+
 import {
   ACCEPTORS,
   LEADERS,
   LEARNERS,
   RECONFIGURABLE_ACCEPTORS,
 } from '../trace-generator/headers.js';
+import type { ReportedVote, TraceEvent } from '../trace/wire/wire.js';
 
 export { configuredHeader, logHeader } from '../trace-generator/headers.js';
 

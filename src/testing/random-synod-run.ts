@@ -2,15 +2,13 @@
  * Generates long random runs of a correct single-decree cluster, with crashes, decisions, and late
  * or duplicated messages. Every step obeys the model's guards.
  */
-import type { AcceptorState } from '../../model/acceptor.js';
-import { mayPromise, mayVote, referenceParts } from '../../model/acceptor.js';
+
+import { type AcceptorState, mayPromise, mayVote, referenceParts } from '../../model/acceptor.js';
 import { allows } from '../../model/guard.js';
-import type { History } from '../../model/history.js';
-import { EMPTY_HISTORY, addReply } from '../../model/history.js';
-import { chosenVotes, votersOf } from '../../model/learner.js';
+import { type History, EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { lenientLeader, proposable } from '../../model/leader.js';
-import type { Quorums } from '../../model/quorum.js';
-import { includesQuorum, setOf } from '../../model/quorum.js';
+import { chosenVotes, votersOf } from '../../model/learner.js';
+import { type Quorums, includesQuorum, setOf } from '../../model/quorum.js';
 import type { Vote } from '../../model/types.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 

@@ -1,4 +1,5 @@
 /** Lets `npm test` run a few cases of a large table. Every run that includes long tests gets all. */
+
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
 

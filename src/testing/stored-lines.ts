@@ -2,9 +2,9 @@
  * Provides the lines of the stored corpus traces and the general-purpose event parser. Tests use
  * both to check the optimized parsers.
  */
+
 import { parseLine } from '../trace/parse/parse.js';
-import type { TraceContext } from '../trace/wire/validate.js';
-import { validateEvent, validateHeader } from '../trace/wire/validate.js';
+import { type TraceContext, validateEvent, validateHeader } from '../trace/wire/validate.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { bytesOf, storedTraces } from './stored.nodejs.js';
 

@@ -1,8 +1,8 @@
 /** Reads the committed corpus in traces/: its manifest and the trace files. */
-import type { Verdict } from '../../model/rules/rules.js';
+
 import { readFileSync } from 'node:fs';
-import type { Trace } from '../trace/trace.js';
-import { collectTrace, TraceReader } from '../trace/trace.js';
+import type { Verdict } from '../../model/rules/rules.js';
+import { type Trace, collectTrace, TraceReader } from '../trace/trace.js';
 
 export interface StoredTrace {
   readonly id: string;

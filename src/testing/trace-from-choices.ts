@@ -2,8 +2,8 @@
  * Builds a trace by running the model, using a list of numbers (typically random) to pick each
  * step.
  */
-import { initialCluster, successors } from '../../model/synod.js';
-import type { Synod, Transition } from '../../model/synod.js';
+
+import { initialCluster, successors, type Synod, type Transition } from '../../model/synod.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 

@@ -1,4 +1,5 @@
 /** Validates traces as a user would: with ajv and the shipped schema, not with our lenient reader. */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect } from 'vitest';
 import schema from '../../spec/schema/trace.schema.json' with { type: 'json' };

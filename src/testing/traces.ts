@@ -1,7 +1,7 @@
 /** Builds the headers and traces of tests. */
+
 import { nodesWith, SYNOD_HEADER } from '../trace-generator/headers.js';
-import type { Script } from '../trace-generator/notation.js';
-import { eventsOf } from '../trace-generator/notation.js';
+import { type Script, eventsOf } from '../trace-generator/notation.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 

@@ -1,6 +1,7 @@
 // Most tests run much code briefly, and leave no core idle for V8's background threads. With
 // the default settings, those threads take nearly half of the CPU time, mostly to optimize
 // functions that the next test file deoptimizes or never calls.
+
 import { execFileSync } from 'node:child_process';
 import process from 'node:process';
 

@@ -2,10 +2,10 @@
  * Handwritten traces of what clients are told. Each example's `about` field justifies its expected
  * result.
  */
+
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import type { Example } from './example.js';
-import { entriesOf, violating } from './example.js';
+import { type Example, entriesOf, violating } from './example.js';
 import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
 import { eventOf, P1_ELECTED } from './notation.js';
 

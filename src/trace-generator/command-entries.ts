@@ -2,12 +2,12 @@
  * Corpus entries for the rules on commands. The expected verdicts and lines follow from the stated
  * reasons, not from the checker's output.
  */
+
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { logHeader } from './headers.js';
-import type { Script } from './notation.js';
-import { eventsOf, P1_ELECTED } from './notation.js';
+import { type Script, eventsOf, P1_ELECTED } from './notation.js';
 
 /** Returns the events that choose one batch in each slot from 1 on. A value joins its requests. */
 export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEvent[] => [

@@ -2,10 +2,10 @@
  * Handwritten traces with reconfiguration, both correct and faulty. Each trace also has an
  * incomplete variant, from which all events of one kind are removed.
  */
+
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import type { Example } from './example.js';
-import { entryOf } from './example.js';
+import { type Example, entryOf } from './example.js';
 import { configuredHeader } from './headers.js';
 import { partialForm, withLines } from './rule-forms.js';
 

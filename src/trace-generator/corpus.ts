@@ -7,6 +7,7 @@
  * (mutant-entries.ts, counterexample-entries.ts) and the correct runs (coverage-entries.ts,
  * walk-entries.ts) come from the models. testing/stored.nodejs.ts reads the committed files.
  */
+
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 

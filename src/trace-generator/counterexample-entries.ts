@@ -2,11 +2,11 @@
  * The shortest counterexamples of the mutants of Multi-Paxos, registers and whole logs. The expected
  * violation is the first line that the correct model does not write when it takes the same actions.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { log } from '../../model/log.js';
 import { boundsOfMutant } from '../../model/mutants/bounds.js';
-import type { LogMutant } from '../../model/mutants/log-mutants.js';
-import { LOG_MUTANTS, logWith } from '../../model/mutants/log-mutants.js';
+import { type LogMutant, LOG_MUTANTS, logWith } from '../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mutants.js';
@@ -14,15 +14,17 @@ import type { ProtocolStep } from '../../model/protocol.js';
 import { register } from '../../model/register.js';
 import type { Synod } from '../../model/synod.js';
 import { wholeCluster } from '../../model/whole-log/cluster.js';
-import type { WholeLogMutant, WholeLogMutantId } from '../../model/whole-log/mutants.js';
-import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
+import {
+  type WholeLogMutant,
+  type WholeLogMutantId,
+  WHOLE_LOG_MUTANTS,
+} from '../../model/whole-log/mutants.js';
 import { exploreProtocol } from '../engine/general/protocol.js';
 import { explore } from '../engine/paxos/engine.js';
 import { selectViolation } from '../report/explore/explore-report.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import type { TracedModel } from './traced-model.js';
-import { tracedSynod, tracedWholeLog } from './traced-model.js';
+import { type TracedModel, tracedSynod, tracedWholeLog } from './traced-model.js';
 
 /** Searches that take too long for `paxcheck traces`. traces/README.md names them too. */
 const SLOW_MUTANTS: readonly WholeLogMutantId[] = ['chosen-has-votes'];

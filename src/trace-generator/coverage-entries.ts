@@ -2,9 +2,18 @@
  * Correct runs that together deliver every possible request in every reachable acceptor state. Each
  * run continues until a value is chosen.
  */
-import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
-import { initialCluster, messageHistoryOf, successors, synod } from '../../model/synod.js';
+
 import { chosenValues } from '../../model/learner.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  type Transition,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+  synod,
+} from '../../model/synod.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 

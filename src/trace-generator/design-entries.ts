@@ -2,12 +2,12 @@
  * Corpus entries for the safe designs that relax the rules of phase 1, and for their unsafe twins. The
  * expected verdicts and lines follow from the stated reasons, not from the checker's output.
  */
+
 import type { PromiseVote, TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
-import type { Step } from './notation.js';
-import { CHOSEN_X, eventsOf, VOTED_X } from './notation.js';
+import { type Step, CHOSEN_X, eventsOf, VOTED_X } from './notation.js';
 
 const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
   at: 'a3',

@@ -1,10 +1,10 @@
 /** Turns a handwritten example into corpus entries. */
+
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { SYNOD_HEADER } from './headers.js';
-import type { Step } from './notation.js';
-import { eventsOf } from './notation.js';
+import { type Step, eventsOf } from './notation.js';
 import { inNodeOrder } from './rule-forms.js';
 
 /** The number of acceptors is not needed, because the header gives it. */

@@ -3,22 +3,21 @@
  * differently in fast ballots. The generated traces are the shortest counterexamples of the buggy
  * Fast Paxos variants.
  */
+
 import { findAmbiguousQuorums, fastPaxos } from '../../model/fast.js';
-import type { FastMutant } from '../../model/mutants/fast-mutants.js';
 import {
+  type FastMutant,
   BALLOTS_OF_FAST_MUTANTS,
   FAST_MUTANTS,
   fastWith,
 } from '../../model/mutants/fast-mutants.js';
+import { type Cluster, type Transition, blockers } from '../../model/synod.js';
 import { range } from '../../model/util/lists.js';
-import type { Cluster, Transition } from '../../model/synod.js';
-import { blockers } from '../../model/synod.js';
 import { explore } from '../engine/paxos/engine.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import type { Example } from './example.js';
-import { entryOf } from './example.js';
+import { type Example, entryOf } from './example.js';
 import { clusterOf, SYNOD_HEADER } from './headers.js';
 import { perNodeForms } from './rule-forms.js';
 

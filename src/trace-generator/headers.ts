@@ -1,4 +1,5 @@
 /** The nodes and trace headers shared by the handwritten and the simulated traces. */
+
 import type { TraceHeader } from '../trace/wire/wire.js';
 
 type Nodes = TraceHeader['nodes'];

@@ -2,6 +2,7 @@
  * Handwritten incomplete traces, in which some kinds of event are not logged. Each trace violates a
  * rule regardless of what the unlogged events were.
  */
+
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Step } from './notation.js';
 

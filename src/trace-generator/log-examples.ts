@@ -1,6 +1,7 @@
 /**
  * Handwritten Multi-Paxos traces: for each rule, one that satisfies it and one that violates it.
  */
+
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { P1_ELECTED } from './notation.js';
 import type { RuleExample } from './rule-examples.js';

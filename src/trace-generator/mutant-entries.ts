@@ -2,19 +2,25 @@
  * Converts each mutant's counterexample into a corpus trace. The expected violation is the first
  * step that the correct model could not have taken, so it does not depend on the trace checker.
  */
-import { smallestBounds } from '../../model/mutants/known-lengths.js';
+
 import { chosenValues } from '../../model/learner.js';
-import type { Mutant } from '../../model/mutants/mutant.js';
-import { synodWith } from '../../model/mutants/mutant.js';
-import { MUTANTS } from '../../model/mutants/mutants.js';
+import { smallestBounds } from '../../model/mutants/known-lengths.js';
 import { LOWEST_BALLOT_WITHOUT_PHASE1 } from '../../model/mutants/leader-mutants.js';
+import { type Mutant, synodWith } from '../../model/mutants/mutant.js';
+import { MUTANTS } from '../../model/mutants/mutants.js';
 import { PROPERTIES, propertyNamed } from '../../model/properties/invariants.js';
 import { disjointQuorums } from '../../model/quorum.js';
 import type { Verdict } from '../../model/rules/rules.js';
-import type { Cluster, Synod, Transition } from '../../model/synod.js';
-import { blockers, messageHistoryOf, synod } from '../../model/synod.js';
-import { explore } from '../engine/paxos/engine.js';
+import {
+  type Cluster,
+  type Synod,
+  type Transition,
+  blockers,
+  messageHistoryOf,
+  synod,
+} from '../../model/synod.js';
 import type { Run } from '../engine/paxos/counterexample/run.js';
+import { explore } from '../engine/paxos/engine.js';
 import { selectViolation } from '../report/explore/explore-report.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';

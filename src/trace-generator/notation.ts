@@ -1,4 +1,5 @@
 /** The short notation of events in example traces and tests, and some runs to begin with. */
+
 import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 

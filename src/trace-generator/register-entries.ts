@@ -2,10 +2,10 @@
  * Handwritten traces of a CASPaxos-style register. Each example's `about` field justifies its
  * expected result, which is worked out by hand and not copied from the checker's output.
  */
+
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import type { Example } from './example.js';
-import { entriesOf, violating } from './example.js';
 import type { CorpusEntry } from './corpus.js';
+import { type Example, entriesOf, violating } from './example.js';
 import { ACCEPTORS, LEADERS, nodesWith, SYNOD_HEADER } from './headers.js';
 import { CHOSEN_X, eventsOf, VOTED_X } from './notation.js';
 

@@ -2,18 +2,16 @@
  * Corpus entries for each rule: one handwritten trace that satisfies it and one that violates it.
  * The expected verdicts and lines follow from the stated reasons, not from the checker's output.
  */
+
 import { commandEntries } from './command-entries.js';
 import { configurationEntries } from './configuration-entries.js';
 import type { CorpusEntry } from './corpus.js';
-import type { Example } from './example.js';
-import { entryOf } from './example.js';
+import { type Example, entryOf } from './example.js';
 import { logHeader, SYNOD_HEADER } from './headers.js';
-import type { HiddenExample } from './hidden-examples.js';
-import { HIDDEN_EXAMPLES } from './hidden-examples.js';
+import { type HiddenExample, HIDDEN_EXAMPLES } from './hidden-examples.js';
 import { LOG_EXAMPLES } from './log-examples.js';
 import { eventsOf } from './notation.js';
-import type { RuleExample } from './rule-examples.js';
-import { RULE_EXAMPLES } from './rule-examples.js';
+import { type RuleExample, RULE_EXAMPLES } from './rule-examples.js';
 import { multiForm, partialForm, perNodeForms, withNodeIndices } from './rule-forms.js';
 
 const SYNOD_BOUNDS = { ballots: 3, values: 2 };

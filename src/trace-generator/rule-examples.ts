@@ -2,11 +2,11 @@
  * The handwritten traces for rule-entries.ts. Each string is an event: node, kind, ballot and
  * value. `1:x` is a vote for x in ballot 1.
  */
+
 import type { Verdict } from '../../model/rules/rules.js';
 import type { QuorumRule, TraceHeader } from '../trace/wire/wire.js';
 import { SYNOD_HEADER } from './headers.js';
-import type { Step } from './notation.js';
-import { CHOSEN_X, PROPOSED_X, VOTED_X } from './notation.js';
+import { type Step, CHOSEN_X, PROPOSED_X, VOTED_X } from './notation.js';
 
 export interface RuleExample {
   readonly rule: string;

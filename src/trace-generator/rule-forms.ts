@@ -3,6 +3,7 @@
  * and without an order between nodes. Each function states why the original expectation still
  * holds.
  */
+
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 

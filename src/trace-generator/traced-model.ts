@@ -1,10 +1,20 @@
 /** The models of Multi-Paxos, registers and whole logs, in the one form that the generator needs. */
+
 import type { Protocol } from '../../model/protocol.js';
 import { majorities } from '../../model/quorum.js';
-import type { Action, Cluster, Synod } from '../../model/synod.js';
-import { initialCluster, successors } from '../../model/synod.js';
-import type { WholeAction, WholeBounds, WholeState } from '../../model/whole-log/cluster.js';
-import { wholeCluster } from '../../model/whole-log/cluster.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  initialCluster,
+  successors,
+} from '../../model/synod.js';
+import {
+  type WholeAction,
+  type WholeBounds,
+  type WholeState,
+  wholeCluster,
+} from '../../model/whole-log/cluster.js';
 import type { ProtocolRun } from '../engine/general/protocol.js';
 import { countClientValues } from '../report/explore/synod-model.js';
 import { traceOfExploredRun } from '../trace/from-explored.js';

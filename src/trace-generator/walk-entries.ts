@@ -2,17 +2,16 @@
  * Correct runs of Multi-Paxos, registers and whole logs. These models are too large for the search
  * of coverage-entries.ts, so a few random walks are selected that together take every kind of step.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { log } from '../../model/log.js';
 import type { ProtocolStep } from '../../model/protocol.js';
 import { register } from '../../model/register.js';
-import type { RandomNumbers } from '../base/random.js';
-import { randomBelow, randomSequence } from '../base/random.js';
+import { type RandomNumbers, randomBelow, randomSequence } from '../base/random.js';
 import type { ProtocolRun } from '../engine/general/protocol.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import type { TracedModel } from './traced-model.js';
-import { tracedSynod, tracedWholeLog } from './traced-model.js';
+import { type TracedModel, tracedSynod, tracedWholeLog } from './traced-model.js';
 
 const CANDIDATE_WALKS = 60;
 const MAX_STEPS = 30;

@@ -1,4 +1,5 @@
 /** Client requests: a proposed value, a read, or an operation on a register. */
+
 import { canonicalJson } from './wire/values.js';
 import type { ClientDeed } from './wire/wire.js';
 

@@ -3,9 +3,10 @@
  * that line's event and replacing its values. Any other line is left to parse.ts and validate.ts,
  * with which fast-path-reader.test.ts compares the results.
  */
+
 import { parseWideJson } from '../base/exact-json.js';
-import type { Layout } from './line-layouts.js';
 import {
+  type Layout,
   bytesOfByteText,
   byteTextOf,
   LineLayouts,
@@ -14,8 +15,7 @@ import {
   objectPattern,
   valuePattern,
 } from './line-layouts.js';
-import type { RawMember } from './parse/members.js';
-import { splitObjectAt } from './parse/members.js';
+import { type RawMember, splitObjectAt } from './parse/members.js';
 import { parseLine } from './parse/parse.js';
 import { fieldNameOf, isGoName } from './wire/field-names.js';
 import { cacheCanonicalJson } from './wire/values.js';

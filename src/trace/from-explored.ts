@@ -2,16 +2,14 @@
  * Converts a run of any model to a trace. For models with reconfiguration, it adds `configure`
  * events that name the quorums in force, and for a register it adds the clients' operations.
  */
+
 import { modelProfileOf } from '../../model/profiles.js';
-import type { Quorums } from '../../model/quorum.js';
-import { membersOf } from '../../model/quorum.js';
+import { type Quorums, membersOf } from '../../model/quorum.js';
 import { slotsOf, valuesInSlot } from '../../model/slots.js';
-import type { Cluster, Synod } from '../../model/synod.js';
-import { messageHistoryOf } from '../../model/synod.js';
+import { type Cluster, type Synod, messageHistoryOf } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import { traceOfRegisterRun } from './from-register-run.js';
-import type { RunLike, RunTraceOptions } from './from-run.js';
-import { traceOfRun } from './from-run.js';
+import { type RunLike, type RunTraceOptions, traceOfRun } from './from-run.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from './wire/wire.js';
 
 export function traceOfExploredRun(

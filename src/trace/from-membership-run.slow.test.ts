@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
-import type {
-  MembershipAction,
-  MembershipBounds,
-  MembershipState,
+import {
+  type MembershipAction,
+  type MembershipBounds,
+  type MembershipState,
+  membershipCluster,
 } from '../../model/whole-log/membership-cluster.js';
-import { membershipCluster } from '../../model/whole-log/membership-cluster.js';
 import { MEMBERSHIP_MUTANTS } from '../../model/whole-log/membership-mutants.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import type { ProtocolRun } from '../engine/general/protocol.js';
-import { exploreProtocol } from '../engine/general/protocol.js';
+import { type ProtocolRun, exploreProtocol } from '../engine/general/protocol.js';
 import { check, readTraces } from '../index.js';
 import { traceOfMembershipRun } from './from-membership-run.js';
 

@@ -1,21 +1,19 @@
 /** Converts a run of the model of membership changes to a `whole-log` trace. */
-import type { AcceptorSet } from '../../model/quorum.js';
-import { membersOf } from '../../model/quorum.js';
+
+import type { ProtocolStep } from '../../model/protocol.js';
+import { type AcceptorSet, membersOf } from '../../model/quorum.js';
 import { PLAIN_NAMES } from '../../model/types.js';
-import type { Activation } from '../../model/whole-log/membership.js';
-import type {
-  LoggedConfiguration,
-  MembershipAction,
-  MembershipEvent,
-  MembershipState,
-} from '../../model/whole-log/membership-cluster.js';
 import {
+  type LoggedConfiguration,
+  type MembershipAction,
+  type MembershipEvent,
+  type MembershipState,
   committedAt,
   configurationAt,
   leaderIn,
   stampFor,
 } from '../../model/whole-log/membership-cluster.js';
-import type { ProtocolStep } from '../../model/protocol.js';
+import type { Activation } from '../../model/whole-log/membership.js';
 
 interface Run {
   readonly start: MembershipState;

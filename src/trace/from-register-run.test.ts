@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
 import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mutants.js';
 import { register } from '../../model/register.js';
-import type { Action, Synod, Transition } from '../../model/synod.js';
-import { initialCluster, take } from '../../model/synod.js';
+import {
+  type Action,
+  type Synod,
+  type Transition,
+  initialCluster,
+  take,
+} from '../../model/synod.js';
 import { check, traceOfRun as publicTraceOfRun } from '../index.js';
 import { describeCheck } from '../report/check/check-report.js';
 import { traceIn } from '../testing/stored.nodejs.js';

@@ -2,12 +2,11 @@
  * Converts a run of the register model to a trace with clients. A leader may compute any new value,
  * so only the clients' operations show which value it updated, and how often.
  */
+
 import { ballotsApplyingChange } from '../../model/properties/register.js';
 import type { Synod } from '../../model/synod.js';
-import type { Ballot } from '../../model/types.js';
-import { NO_BALLOT } from '../../model/types.js';
-import type { RunLike, RunTraceOptions } from './from-run.js';
-import { traceOfRun, valueOfBallot } from './from-run.js';
+import { type Ballot, NO_BALLOT } from '../../model/types.js';
+import { type RunLike, type RunTraceOptions, traceOfRun, valueOfBallot } from './from-run.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
 /** Each ballot has its own client, because a request may stay open for ever. */

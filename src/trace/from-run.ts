@@ -1,13 +1,25 @@
 /** Converts a run of the model to the trace that its nodes would have logged. */
+
 import { chosenValues } from '../../model/learner.js';
 import { modelProfileOf } from '../../model/profiles.js';
-import type { Quorums } from '../../model/quorum.js';
-import { membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
+import { type Quorums, membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
 import { slotOf, valuesInSlot } from '../../model/slots.js';
-import type { Cluster, Synod, Transition } from '../../model/synod.js';
-import { fastAnyValue, isAnyProposal, messageHistoryOf } from '../../model/synod.js';
-import type { Ballot, Reply, Slots, Value, Vote } from '../../model/types.js';
-import { PLAIN_NAMES } from '../../model/types.js';
+import {
+  type Cluster,
+  type Synod,
+  type Transition,
+  fastAnyValue,
+  isAnyProposal,
+  messageHistoryOf,
+} from '../../model/synod.js';
+import {
+  type Ballot,
+  type Reply,
+  type Slots,
+  type Value,
+  type Vote,
+  PLAIN_NAMES,
+} from '../../model/types.js';
 import { range } from '../../model/util/lists.js';
 import { declaringRunStart } from './wire/versions.js';
 import type { QuorumRule, ReportedVote, TraceEvent, TraceHeader } from './wire/wire.js';

@@ -3,8 +3,7 @@ import { SERVICE_MUTANTS } from '../../model/replica/service-mutants.js';
 import { service } from '../../model/replica/service.js';
 import { randomBelow, randomSequence } from '../base/random.js';
 import { exploreProtocol } from '../engine/general/protocol.js';
-import type { CheckResult } from '../index.js';
-import { checkAll, readTraces } from '../index.js';
+import { type CheckResult, checkAll, readTraces } from '../index.js';
 import { serviceTrace } from './from-service-run.js';
 
 async function checkLines(lines: readonly object[]): Promise<CheckResult> {

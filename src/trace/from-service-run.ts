@@ -1,6 +1,7 @@
 /** Converts a run of the model of clients and commands to the lines of a Multi-Paxos trace. */
-import type { Batch, Service, ServiceAction } from '../../model/replica/service-state.js';
+
 import type { ProtocolStep } from '../../model/protocol.js';
+import type { Batch, Service, ServiceAction } from '../../model/replica/service-state.js';
 
 type ServiceStep = ProtocolStep<Service, ServiceAction>;
 

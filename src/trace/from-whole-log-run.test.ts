@@ -1,12 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
 import { majorities } from '../../model/quorum.js';
-import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
-import { wholeCluster } from '../../model/whole-log/cluster.js';
+import { type WholeAction, type WholeState, wholeCluster } from '../../model/whole-log/cluster.js';
+import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
 import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import { exploreProtocol } from '../engine/general/protocol.js';
-import type { ProtocolRun } from '../engine/general/protocol.js';
+import { exploreProtocol, type ProtocolRun } from '../engine/general/protocol.js';
 import { check, readTraces } from '../index.js';
 import { traceOfWholeLogRun } from './from-whole-log-run.js';
 

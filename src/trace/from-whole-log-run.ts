@@ -2,12 +2,16 @@
  * Converts a run of the whole-log model, in which nodes adopt the leader's entire log as in Raft,
  * to a trace.
  */
+
 import type { Quorums } from '../../model/quorum.js';
-import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
-import { chosenLogIn, logEndOf as modelLogEndOf } from '../../model/whole-log/cluster.js';
+import { PLAIN_NAMES, type Ballot } from '../../model/types.js';
+import {
+  type WholeAction,
+  type WholeState,
+  chosenLogIn,
+  logEndOf as modelLogEndOf,
+} from '../../model/whole-log/cluster.js';
 import type { Stamp, WholeLog } from '../../model/whole-log/whole-log.js';
-import { PLAIN_NAMES } from '../../model/types.js';
-import type { Ballot } from '../../model/types.js';
 
 interface Run {
   readonly start: WholeState;

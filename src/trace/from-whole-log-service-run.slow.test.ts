@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { majorities } from '../../model/quorum.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../model/whole-log/service/mutants.js';
-import type { FeatureName } from '../../model/whole-log/service/service.js';
-import { wholeService } from '../../model/whole-log/service/service.js';
+import { type FeatureName, wholeService } from '../../model/whole-log/service/service.js';
 import type {
   WholeServiceAction,
   WholeServiceState,
@@ -10,10 +9,9 @@ import type {
 } from '../../model/whole-log/service/state.js';
 import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import { traceIn } from '../testing/stored.nodejs.js';
-import type { ProtocolRun } from '../engine/general/protocol.js';
-import { exploreProtocol } from '../engine/general/protocol.js';
+import { type ProtocolRun, exploreProtocol } from '../engine/general/protocol.js';
 import { check } from '../index.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import { traceOfWholeServiceRun } from './from-whole-log-service-run.js';
 
 type Run = ProtocolRun<WholeServiceState, WholeServiceAction>;

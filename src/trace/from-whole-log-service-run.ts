@@ -1,4 +1,5 @@
 /** Converts a run of the whole-log model with snapshots or reads to a trace. */
+
 import { PLAIN_NAMES } from '../../model/types.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
 import type {

@@ -6,6 +6,7 @@
  * Layouts match *byte text*, which has one character for each byte, because decoding UTF-8 would
  * cost more than the match.
  */
+
 import type { RawMember } from './parse/members.js';
 
 export interface Layout {

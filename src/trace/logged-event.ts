@@ -2,6 +2,7 @@
  * Links the events that the checker derives, by relabelling, completing or replacing an event, to
  * the events of the input. Reports quote only the latter.
  */
+
 import type { TraceEvent } from './wire/wire.js';
 
 const loggedEvents = new WeakMap<TraceEvent, TraceEvent>();

@@ -1,6 +1,6 @@
 /** Puts one node's lines of a per-node trace in the order of their index `i`, and validates it. */
-import type { SourcePosition, TraceError } from './parse/errors.js';
-import { traceError } from './parse/errors.js';
+
+import { type SourcePosition, type TraceError, traceError } from './parse/errors.js';
 import { showJson } from './parse/show.js';
 import type { TracedEvent } from './trace.js';
 import type { Index } from './wire/wire.js';

@@ -1,8 +1,8 @@
 /** Parses one per-node trace (a "part" of a run) from its file, a few lines at a time. */
+
 import type { NodeLine } from './node-cursor.js';
 import type { LineSkipper } from './parse/lines.js';
-import type { Trace, TraceConsumer } from './trace.js';
-import { TraceReader } from './trace.js';
+import { type Trace, type TraceConsumer, TraceReader } from './trace.js';
 import type { Index } from './wire/wire.js';
 
 /** A per-node trace, in memory or in a file. */

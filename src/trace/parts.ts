@@ -2,13 +2,13 @@
  * Joins the separate trace files ("parts") that the nodes of one run have written. It groups the
  * files by run, and sorts each node's events by their sequence number `i`.
  */
+
 import type { PartEvent } from './node-cursor.js';
-import type { SourcePosition } from './parse/errors.js';
-import { traceError } from './parse/errors.js';
+import { type SourcePosition, traceError } from './parse/errors.js';
+import { showJson } from './parse/show.js';
 import { RunReader } from './run-reader.js';
 import type { Trace } from './trace.js';
 import { traceProfileOf } from './wire/profiles.js';
-import { showJson } from './parse/show.js';
 import { canonicalJson } from './wire/values.js';
 import type { TraceHeader } from './wire/wire.js';
 

@@ -2,6 +2,7 @@
  * Metadata about where a trace came from, which the input readers pass to the checker. It is stored
  * in the trace's `x-` extension fields, so that it also reaches worker threads.
  */
+
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
 /**

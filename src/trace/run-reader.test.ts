@@ -4,10 +4,8 @@ import { sampleOf } from '../testing/sample.js';
 import type { PartEvent } from './node-cursor.js';
 import type { Part } from './part-stream.js';
 import { joinParts } from './parts.js';
-import type { RunReaderOptions } from './run-reader.js';
-import { RunReader } from './run-reader.js';
-import type { Trace } from './trace.js';
-import { readTraces } from './trace.js';
+import { type RunReaderOptions, RunReader } from './run-reader.js';
+import { type Trace, readTraces } from './trace.js';
 
 const NODES = ['a1', 'a2', 'p1'];
 const HEADER = {

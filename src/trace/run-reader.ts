@@ -7,15 +7,12 @@
  * and later gets its own, so memory stays bounded. run-reader.test.ts compares reading from files
  * with sorting in memory.
  */
-import type { NodeLine, PartEvent } from './node-cursor.js';
-import { NodeCursor } from './node-cursor.js';
-import type { TraceError } from './parse/errors.js';
-import { traceError } from './parse/errors.js';
+
+import { type NodeLine, type PartEvent, NodeCursor } from './node-cursor.js';
+import { type TraceError, traceError } from './parse/errors.js';
 import type { LineSkipper } from './parse/lines.js';
-import type { Part } from './part-stream.js';
-import { PartStream, skipLinesBefore } from './part-stream.js';
-import type { Trace, TraceWarning } from './trace.js';
-import { MAX_EVENTS } from './trace.js';
+import { type Part, PartStream, skipLinesBefore } from './part-stream.js';
+import { type Trace, type TraceWarning, MAX_EVENTS } from './trace.js';
 import type { Index, Role, TraceHeader } from './wire/wire.js';
 
 export interface RunReaderOptions {

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { TRACE_ERROR_CODES, TraceError } from './parse/errors.js';
-import type { ReadLimits, Trace } from './trace.js';
-import { readTraces } from './trace.js';
+import { type ReadLimits, type Trace, readTraces } from './trace.js';
 
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;

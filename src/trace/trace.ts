@@ -1,23 +1,22 @@
 /** Reads the traces in a file one after another, as a stream of bytes. */
-import { fieldOf } from './wire/field-names.js';
+
 import { plural } from '../base/base.js';
-import type { SourcePosition } from './parse/errors.js';
-import { TraceError, TraceSyntaxError, traceError } from './parse/errors.js';
-import type { Line, LineSkipper } from './parse/lines.js';
-import { LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
-import type { JsonObject } from './parse/parse.js';
-import { CONVERT_HINT, isPlainText, parseLine } from './parse/parse.js';
-import { resemblesTraceLine, unrecognisedFormatError } from './parse/unrecognised.js';
 import { FastPathReader } from './fast-path-reader.js';
+import { type SourcePosition, TraceError, TraceSyntaxError, traceError } from './parse/errors.js';
+import { type Line, type LineSkipper, LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
+import { type JsonObject, CONVERT_HINT, isPlainText, parseLine } from './parse/parse.js';
 import { showJson } from './parse/show.js';
+import { resemblesTraceLine, unrecognisedFormatError } from './parse/unrecognised.js';
+import { fieldOf } from './wire/field-names.js';
 import {
   isExtensionKind,
   isUnknownKind,
   rejectMisspelledKind,
   describeUnknownKind,
 } from './wire/kinds.js';
-import type { TraceContext } from './wire/validate.js';
+import { isMultiPaxos, isWholeLog } from './wire/profiles.js';
 import {
+  type TraceContext,
   LATEST_VERSION,
   TRACE_FORMAT,
   isKnownVersion,
@@ -25,9 +24,8 @@ import {
   validateHeader,
   TRACE_VERSION,
 } from './wire/validate.js';
-import type { TraceEvent, TraceHeader } from './wire/wire.js';
-import { isMultiPaxos, isWholeLog } from './wire/profiles.js';
 import { COMMANDS_VERSION, isCommandKind, predatesCommands } from './wire/versions.js';
+import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
 export interface TracedEvent {
   readonly line: number;

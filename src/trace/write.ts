@@ -1,4 +1,5 @@
 /** Writes a trace as NDJSON. */
+
 import { stringifyExactJson } from '../base/exact-json.js';
 import type { Trace } from './trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from './wire/fields.js';

@@ -8,7 +8,9 @@
  * (nodes as cards), `picture` (the drawing of a model run), `views` (the main screen), `models` (the viewer for general runs)
  * and `playground` (the Lab drawer).
  */
+
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
+import { useAutoplay } from './autoplay.js';
 import {
   toggleBlankScreen,
   useUrlSync,
@@ -16,26 +18,27 @@ import {
   useKeyCommands,
   usePresenting,
 } from './browser.js';
-import { useAutoplay } from './autoplay.js';
-import { hasUrlFlag } from './views/url-flag.js';
-import type { StepControls } from './views/controls.js';
-import type { LessonFlow } from './views/flow.js';
-import { lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';
-import { Header } from './views/header.js';
-import type { KeyCommand } from './views/keys.js';
-import { LabDrawer } from './playground/lab-drawer.js';
-import { OpenLogsView } from './playground/open-logs.js';
-import type { PageCommand } from './views/page-state.js';
-import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
-import { RunPage } from './views/run-page.js';
 import { ModelPage } from './models/model-page.js';
 import { playbackOfModelRun } from './models/model-playback.js';
 import { RunSteps } from './models/run-steps.js';
 import { isScheduleFile, loadSchedules } from './models/schedule-files.js';
 import { isExploreJson, loadModelRuns } from './playback/model-file.js';
-import type { LogFile } from './playback/trace-file.js';
-import { loadLogs } from './playback/trace-file.js';
+import { type LogFile, loadLogs } from './playback/trace-file.js';
+import { LabDrawer } from './playground/lab-drawer.js';
+import { OpenLogsView } from './playground/open-logs.js';
+import type { StepControls } from './views/controls.js';
+import { type LessonFlow, lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';
+import { Header } from './views/header.js';
+import type { KeyCommand } from './views/keys.js';
+import {
+  type PageCommand,
+  INITIAL_PAGE_STATE,
+  currentRun,
+  reducePageState,
+} from './views/page-state.js';
+import { RunPage } from './views/run-page.js';
 import { TracePage } from './views/trace.js';
+import { hasUrlFlag } from './views/url-flag.js';
 
 /** The log files that `paxcheck web` embedded in the page. */
 export type EmbeddedLogs = readonly LogFile[];

@@ -1,4 +1,5 @@
 /** Plays a run until its end or a lesson's question. In the Playground, the cluster then runs by itself. */
+
 import { useEffect, useState } from 'preact/hooks';
 import { TRAVEL_MS } from './diagram/dimensions.js';
 import { isMotionReduced } from './picture/moment.js';
@@ -6,8 +7,7 @@ import { nextAutomaticAction } from './run/automatic.js';
 import { acceptorsDownAfter } from './run/traffic.js';
 import type { StepControls } from './views/controls.js';
 import type { LessonFlow } from './views/flow.js';
-import type { PageCommand, PageState } from './views/page-state.js';
-import { currentRun, stepCountOf } from './views/page-state.js';
+import { type PageCommand, type PageState, currentRun, stepCountOf } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 const STEP_MS = 2 * TRAVEL_MS + 250;

@@ -2,11 +2,10 @@
  * Hooks that connect the page to the browser: the URL hash, the keyboard, dropped files and
  * presentation mode.
  */
+
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { LessonFlow } from './views/flow.js';
-import { hashOfState } from './views/flow.js';
-import { commandForKey } from './views/keys.js';
-import type { KeyCommand } from './views/keys.js';
+import { type LessonFlow, hashOfState } from './views/flow.js';
+import { commandForKey, type KeyCommand } from './views/keys.js';
 import type { PageState } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 

@@ -4,8 +4,8 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pingReport } from './models/testing/ping-report.js';
-import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
+  type OpenedPage,
   PAGE_PATH,
   connectBrowser,
   externalRequests,

@@ -4,30 +4,28 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import type { Browser, Page } from 'playwright-core';
 import fc from 'fast-check';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../testing/temporary-folder.js';
-import type { OpenedPage } from './testing/chromium.nodejs.js';
+import { runOfLesson } from './lessons/lesson.js';
+import { LESSONS } from './lessons/lessons.js';
+import { LESSON_OUTCOMES } from './lessons/testing/outcomes.js';
+import { buildBallotTable } from './playback/ballot-table.js';
+import { playbackOfRun } from './playback/run-playback.js';
+import { listChoices, stateChangingChoices } from './run/choices.js';
+import { stateChecksum, writeLink } from './run/link.js';
+import { type Run, clusterAt, executeRun } from './run/run.js';
+import { randomRun } from './run/testing/random-run.js';
+import { propertyVerdicts } from './run/verdicts.js';
 import {
+  type OpenedPage,
   PAGE_PATH,
   pageUrl,
   externalRequests,
   openPage,
   connectBrowser,
 } from './testing/chromium.nodejs.js';
-import { stateChecksum } from './run/link.js';
-import { runOfLesson } from './lessons/lesson.js';
-import { LESSON_OUTCOMES } from './lessons/testing/outcomes.js';
-import { LESSONS } from './lessons/lessons.js';
-import { writeLink } from './run/link.js';
-import { listChoices, stateChangingChoices } from './run/choices.js';
-import { randomRun } from './run/testing/random-run.js';
-import type { Run } from './run/run.js';
-import { clusterAt, executeRun } from './run/run.js';
-import { playbackOfRun } from './playback/run-playback.js';
-import { buildBallotTable } from './playback/ballot-table.js';
-import { propertyVerdicts } from './run/verdicts.js';
 
 /** The parts of the rendered page that can be compared with the model. */
 interface PageSnapshot {

@@ -14,8 +14,8 @@ import { recordedScheduleOf } from '../drive/cluster/report/recorded-schedule.js
 import { driveClusterModule } from '../drive/cluster/search/drive.js';
 import type { NodeAction, Schedule } from '../schedule/schedule.js';
 import { GOSSIP, GOSSIP_ACTIONS, MARKUP } from './models/testing/gossip-schedule.js';
-import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
+  type OpenedPage,
   PAGE_PATH,
   connectBrowser,
   externalRequests,

@@ -1,9 +1,9 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PAGE_PATH, connectBrowser, openPage, saveScreenshot } from './testing/chromium.nodejs.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
+import { PAGE_PATH, connectBrowser, openPage, saveScreenshot } from './testing/chromium.nodejs.js';
 
 /**
  * The tested window sizes: projectors, laptops (one at 150% zoom), phones and an embedded iframe.

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildHeader } from '../testing/traces.js';
-import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
+  type OpenedPage,
   PAGE_PATH,
   externalRequests,
   openPage,

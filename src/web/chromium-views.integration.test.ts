@@ -3,8 +3,11 @@ import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { OpenedPage } from './testing/chromium.nodejs.js';
+import { runOfLesson } from './lessons/lesson.js';
+import { LESSONS } from './lessons/lessons.js';
+import { writeLink } from './run/link.js';
 import {
+  type OpenedPage,
   PAGE_PATH,
   pageUrl,
   externalRequests,
@@ -13,9 +16,6 @@ import {
   connectBrowser,
   saveScreenshot,
 } from './testing/chromium.nodejs.js';
-import { runOfLesson } from './lessons/lesson.js';
-import { LESSONS } from './lessons/lessons.js';
-import { writeLink } from './run/link.js';
 
 const AXE_SOURCE = readFileSync(
   createRequire(import.meta.url).resolve('axe-core/axe.min.js'),

@@ -1,4 +1,5 @@
 /** Keeps direction overrides in the user's files from reordering what the page shows. */
+
 import type { VNode } from 'preact';
 import { escapeControls } from '../trace/parse/show.js';
 

@@ -1,12 +1,11 @@
 /** The entry point of both the page and its search worker, which share one script. */
+
 import { options, render } from 'preact';
-import type { EmbeddedLogs } from './app.js';
-import { App } from './app.js';
-import type { WorkerScope } from './run/search-worker.js';
-import { serveSearch } from './run/search-worker.js';
+import { type EmbeddedLogs, App } from './app.js';
 import { PAGE_STYLE } from './diagram/style.js';
-import { MODEL_STYLE } from './models/style.js';
 import { escapeTextOf } from './escape-text.js';
+import { MODEL_STYLE } from './models/style.js';
+import { type WorkerScope, serveSearch } from './run/search-worker.js';
 
 /** Returns the log files that `paxcheck web` embedded in the page, or null if there are none. */
 function readEmbeddedLogs(): EmbeddedLogs | null {

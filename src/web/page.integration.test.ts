@@ -1,11 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { KNOWN_LENGTHS } from '../../model/mutants/known-lengths.js';
 import { cannotVoteAt, didNotVoteAt } from '../../model/history.js';
+import { KNOWN_LENGTHS } from '../../model/mutants/known-lengths.js';
 import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
 import { blockers, isEnabled, take } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
-import { parseRunAction } from './run/run-action.js';
+import { visibleArrows, createDiagramLayout, visiblePromiseBars } from './diagram/geometry.js';
+import { scrollOffsetForRow, visibleRowRange } from './diagram/visible-rows.js';
+import { buildBallotTable } from './playback/ballot-table.js';
+import { tableFocusOf, stepDetailsAt } from './playback/focus.js';
+import { playbackOfRun } from './playback/run-playback.js';
+import { runOutcomeAt } from './playback/text-export.js';
+import { listChoices, stateChangingChoices, formatFalseConjunct } from './run/choices.js';
 import {
   DEFAULT_CONFIG,
   componentOf,
@@ -14,23 +20,20 @@ import {
   normalizeConfig,
   REGISTER_NAMES,
 } from './run/config.js';
-import { tableFocusOf } from './playback/focus.js';
-import { visibleArrows, createDiagramLayout, visiblePromiseBars } from './diagram/geometry.js';
+import { describeMutantChange } from './run/mutant-text.js';
+import { parseRunAction } from './run/run-action.js';
+import { type Run, clusterAt, executeRun } from './run/run.js';
+import { randomRun } from './run/testing/random-run.js';
+import { nextViolationStep, propertyVerdicts } from './run/verdicts.js';
 import { lessonFlowOf, hashOfState, openLesson, stateFromHash, openAnswer } from './views/flow.js';
 import { commandForKey } from './views/keys.js';
-import { describeMutantChange } from './run/mutant-text.js';
-import { stepDetailsAt } from './playback/focus.js';
-import { runOutcomeAt } from './playback/text-export.js';
-import { listChoices, stateChangingChoices, formatFalseConjunct } from './run/choices.js';
-import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
-import type { PageCommand, PageState } from './views/page-state.js';
-import { randomRun } from './run/testing/random-run.js';
-import type { Run } from './run/run.js';
-import { clusterAt, executeRun } from './run/run.js';
-import { playbackOfRun } from './playback/run-playback.js';
-import { buildBallotTable } from './playback/ballot-table.js';
-import { nextViolationStep, propertyVerdicts } from './run/verdicts.js';
-import { scrollOffsetForRow, visibleRowRange } from './diagram/visible-rows.js';
+import {
+  INITIAL_PAGE_STATE,
+  currentRun,
+  reducePageState,
+  type PageCommand,
+  type PageState,
+} from './views/page-state.js';
 
 const randomNumberLists = fc.noBias(
   fc.array(

@@ -2,16 +2,15 @@
  * Compares the rules for clients with a brute-force linearizability oracle. To search further, set
  * PAXCHECK_SLOW to 1 or `all`, and PAXCHECK_SEED to `random`.
  */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from './comparison.js';
 import type { Event } from './events.js';
 import { generateRun } from './generator.js';
 import { historyOf } from './history.js';
-import type { Rule } from './oracle.js';
-import { isLinearizable, RULES } from './oracle.js';
-import type { Fault, Scenario, Style } from './scenario.js';
-import { scenarios, VIEWS } from './scenario.js';
+import { type Rule, isLinearizable, RULES } from './oracle.js';
+import { type Fault, type Scenario, type Style, scenarios, VIEWS } from './scenario.js';
 import { viewOf } from './views.js';
 
 const { PAXCHECK_SLOW } = process.env;

@@ -1,15 +1,13 @@
 /** Compares the checker's verdict on a scenario's trace with the oracle's. */
-import type { CheckResult } from '../../../src/index.js';
-import { check, checkAll, readTraces } from '../../../src/index.js';
+
+import { type CheckResult, check, checkAll, readTraces } from '../../../src/index.js';
 import type { Event } from './events.js';
 import { generateRun } from './generator.js';
 import { historyOf } from './history.js';
 import { LENIENT_LIMITS, STRICT_LIMITS } from './limits.js';
-import type { Rule } from './oracle.js';
-import { combinations, isLinearizable, RULES } from './oracle.js';
+import { type Rule, combinations, isLinearizable, RULES } from './oracle.js';
 import type { Scenario } from './scenario.js';
-import type { ViewedRun } from './views.js';
-import { citedEvent, viewOf } from './views.js';
+import { type ViewedRun, citedEvent, viewOf } from './views.js';
 
 export interface Comparison {
   readonly outcome:

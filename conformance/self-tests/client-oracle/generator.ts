@@ -1,8 +1,7 @@
 /** Plays a scenario on a service whose consensus is perfect, but which may mislead its clients. */
-import type { Event, Run, Value } from './events.js';
-import { CLIENTS, SERVERS } from './events.js';
-import type { Fault, Scenario, Step, Style } from './scenario.js';
-import { Dice } from './scenario.js';
+
+import { type Event, type Run, type Value, CLIENTS, SERVERS } from './events.js';
+import { type Fault, type Scenario, type Step, type Style, Dice } from './scenario.js';
 
 // These keep the oracle's search small.
 const SLOTS = [1, 2, 3, 4, 5];

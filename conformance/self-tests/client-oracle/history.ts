@@ -2,8 +2,8 @@
  * Gathers what a run's lines say about its requests, reads and replicated log, following
  * spec/multi.md. It judges nothing.
  */
-import type { Event, Run, Value } from './events.js';
-import { CLIENTS, QUORUM_SIZE } from './events.js';
+
+import { type Event, type Run, type Value, CLIENTS, QUORUM_SIZE } from './events.js';
 
 export interface Attempt {
   /** Undefined if it may have begun at any time. */

@@ -1,11 +1,9 @@
 /** The known differences between the checker and the oracle. The specification names each. */
+
 import type { CheckResult } from '../../../src/index.js';
-import type { Event, Run } from './events.js';
-import { SERVERS } from './events.js';
-import type { Entry, History, Request } from './history.js';
-import { historyOf, slotOf } from './history.js';
-import type { ViewedRun } from './views.js';
-import { citedEvent } from './views.js';
+import { type Event, type Run, SERVERS } from './events.js';
+import { type Entry, type History, type Request, historyOf, slotOf } from './history.js';
+import { type ViewedRun, citedEvent } from './views.js';
 
 /** A reason for which the checker may blame a correct run. */
 export interface StrictLimit {

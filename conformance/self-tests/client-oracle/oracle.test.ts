@@ -1,10 +1,9 @@
 /** Holds the oracle to histories whose answer follows from the definition of linearizability. */
+
 import { describe, expect, it } from 'vitest';
 import type { Event, Run } from './events.js';
-import type { Knowledge } from './history.js';
-import { historyOf } from './history.js';
-import type { Rule } from './oracle.js';
-import { isLinearizable, RULES } from './oracle.js';
+import { type Knowledge, historyOf } from './history.js';
+import { type Rule, isLinearizable, RULES } from './oracle.js';
 
 const propose = (op: string, at = 'c1'): Event => ({ at, kind: 'propose', op, value: 'x' });
 const failed = (op: string): Event => ({ at: 'c1', kind: 'failed', op });

@@ -3,6 +3,7 @@
  * that shows only a value, every place at which each request can have taken effect, and every order
  * of the operations. It shares no code with the checker or the model.
  */
+
 import type { Event } from './events.js';
 import type { Command, Entry, History, Request } from './history.js';
 

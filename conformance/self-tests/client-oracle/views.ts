@@ -1,9 +1,8 @@
 /** Writes a run as a whole, per-node or cut trace. */
+
 import type { CheckResult } from '../../../src/index.js';
-import type { Event, Run } from './events.js';
-import { CLIENTS, SERVERS } from './events.js';
-import type { Knowledge } from './history.js';
-import { slotOf } from './history.js';
+import { type Event, type Run, CLIENTS, SERVERS } from './events.js';
+import { type Knowledge, slotOf } from './history.js';
 import type { Scenario } from './scenario.js';
 
 export interface ViewedRun {

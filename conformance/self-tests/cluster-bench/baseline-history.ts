@@ -1,4 +1,5 @@
 /** The baseline simulator's linearizability check, for a register whose written values are unique. */
+
 import type { ClientDeed } from '../../../src/trace/wire/wire.js';
 
 export interface Operation {

@@ -4,14 +4,14 @@
  * gets two values, or if a register's history is not linearizable. The nodes must answer at once,
  * and get no real folders.
  */
-import { RandomChoices } from '../../../src/base/random-choices.js';
+
 import { isSameJson } from '../../../src/base/objects.js';
+import { RandomChoices } from '../../../src/base/random-choices.js';
 import type { Effects, LocalNode, NodeModule } from '../../../src/drive/adapter/module/node.js';
-import { nodeIds } from '../../../src/schedule/schedule.js';
 import { Agenda } from '../../../src/drive/cluster/simulation/agenda.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import type { NodeEvent, NodeOutAnswer } from '../../../src/trace/wire/wire.js';
-import type { Operation } from './baseline-history.js';
-import { isLinearizable } from './baseline-history.js';
+import { type Operation, isLinearizable } from './baseline-history.js';
 
 const MAX_STEPS = 1000;
 const MAX_MS = 100_000;

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Simulate } from './detection.js';
-import { medianStepsToDetection } from './detection.js';
+import { type Simulate, medianStepsToDetection } from './detection.js';
 
 /** Each run has ten steps, and seed s fails in run number `failingRuns[s - 1]`. */
 const failingIn =

@@ -1,4 +1,5 @@
 /** Measures how many steps a randomized search needs to detect a bug. */
+
 import { median } from '../../../src/tools/bench/statistics.js';
 
 /** Performs the run with this number in the search with this seed. */

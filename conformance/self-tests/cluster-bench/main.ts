@@ -1,4 +1,5 @@
 /** `npm run bench:cluster`. See docs/internals/development.md. */
+
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';

@@ -1,21 +1,20 @@
 /** Times the cluster simulator on node modules, against the baseline simulator or against itself. */
+
 import { count } from '../../../src/base/base.js';
+import { type NodeModule, LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
+import { createDisksFor, withDisks } from '../../../src/drive/adapter/module/setup.js';
+import type { Disks } from '../../../src/drive/adapter/temp-folder.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../../../src/drive/cluster/options.js';
-import { nodeIds } from '../../../src/schedule/schedule.js';
-import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
-import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
-import { createDisksFor, withDisks } from '../../../src/drive/adapter/module/setup.js';
 import { classifyFailure } from '../../../src/drive/cluster/search/failures.js';
 import { runNumberOf } from '../../../src/drive/cluster/simulation/mix.js';
 import { simulateRun } from '../../../src/drive/cluster/simulation/simulator.js';
-import type { Disks } from '../../../src/drive/adapter/temp-folder.js';
-import { BaselineRun } from './baseline.js';
-import type { Simulate } from './detection.js';
-import { medianStepsToDetection } from './detection.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import { cpuSeconds } from '../../../src/tools/bench/machine.js';
 import { median } from '../../../src/tools/bench/statistics.js';
+import { BaselineRun } from './baseline.js';
+import { type Simulate, medianStepsToDetection } from './detection.js';
 
 interface ComparisonOptions {
   /** Measures the steps to the first failure instead of the speed. */

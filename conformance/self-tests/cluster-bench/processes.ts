@@ -1,4 +1,5 @@
 /** Compares a cluster test of an adapter process with the adapter alone, on the same commands. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

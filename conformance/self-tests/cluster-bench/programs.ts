@@ -1,4 +1,5 @@
 /** Compares the sample of `init --template program` with the cluster starter on the same host. */
+
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../../src/base/base.js';

@@ -1,12 +1,12 @@
 /** Keeps a commit's outcomes for as long as their subjects stay the same. */
+
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import type { Runner } from './compare.js';
-import type { Outcome, Subject } from './subject.js';
-import { titleOf } from './subject.js';
+import { type Outcome, type Subject, titleOf } from './subject.js';
 
 const digestOf = (data: unknown): string =>
   createHash('sha256').update(JSON.stringify(data)).digest('hex');

@@ -1,6 +1,6 @@
 /** Runs two builds on one subject, and takes a second look at whatever chance could explain. */
-import type { Change, Comparison } from './judge.js';
-import { countWorseSeeds, judge } from './judge.js';
+
+import { type Change, type Comparison, countWorseSeeds, judge } from './judge.js';
 import type { Outcome, Subject } from './subject.js';
 
 export const FIRST_SEEDS = [1, 2];

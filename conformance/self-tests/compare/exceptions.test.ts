@@ -1,12 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { EXCEPTIONS as RULES_EXCEPTIONS, isExceptionId } from '../../../model/rules/exceptions.js';
 import { exceptionsIn } from '../../../src/check/precheck/precheck.js';
-import type { CheckResult, Trace } from '../../../src/index.js';
-import { checkAll, readTraces } from '../../../src/index.js';
+import { type CheckResult, type Trace, checkAll, readTraces } from '../../../src/index.js';
 import { sampleOf } from '../../../src/testing/sample.js';
 import { EXCEPTIONS } from './exceptions.js';
-import type { ScriptedSubject } from './twins.js';
-import { subjectsOf } from './twins.js';
+import { type ScriptedSubject, subjectsOf } from './twins.js';
 
 /** Whether a run passes does not depend on the impact search, which takes most of the time. */
 async function check({ files }: ScriptedSubject): Promise<CheckResult> {

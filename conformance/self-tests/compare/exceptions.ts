@@ -2,9 +2,9 @@
  * Each exception of the checker, with a correct run that needs it and faulty runs, its *twins*, that
  * resemble that run as closely as a bug can.
  */
+
 import { range } from '../../../model/util/lists.js';
-import type { Exception } from './twins.js';
-import { nodesOf, PAXOS_KINDS } from './twins.js';
+import { type Exception, nodesOf, PAXOS_KINDS } from './twins.js';
 
 const BOTH = ['synod', 'multi'];
 const MULTI = ['multi'];

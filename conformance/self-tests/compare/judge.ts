@@ -1,4 +1,5 @@
 /** Decides what got better or worse, from the planted bug and the outcomes of two builds. */
+
 import type { Bug, Outcome, Subject } from './subject.js';
 
 /** Each build has one outcome for each seed. */

@@ -1,13 +1,11 @@
 /** The releases of library-bench/, with a subject for each known bug and each release without one. */
+
 import { withStopwatch } from '../../../src/tools/bench/script.js';
-import type { Bug } from '../library-bench/bugs.js';
-import { BUGS } from '../library-bench/bugs.js';
+import { type Bug, BUGS } from '../library-bench/bugs.js';
 import { installWithFixes } from '../library-bench/install.js';
-import type { ReleaseName } from '../library-bench/releases.js';
-import { RELEASE_NAMES, releaseOf } from '../library-bench/releases.js';
+import { type ReleaseName, RELEASE_NAMES, releaseOf } from '../library-bench/releases.js';
 import { scoresOf } from '../library-bench/score.js';
-import type { Search } from '../library-bench/search.js';
-import { MAX_SEARCH_SECONDS, searchRelease } from '../library-bench/search.js';
+import { type Search, MAX_SEARCH_SECONDS, searchRelease } from '../library-bench/search.js';
 import type { Outcome, SearchSubject } from './subject.js';
 
 const clusterOptions = [

@@ -1,24 +1,27 @@
 /** `npm run compare`: runs two builds on the same subjects, and exits with 1 if anything got worse. */
-import type { ChildProcess } from 'node:child_process';
-import { fork } from 'node:child_process';
+
+import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants } from 'node:os';
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import type { Build } from './builds.js';
-import { buildCheckout, buildCommit, cacheFolder, findCommit, stateOf } from './builds.js';
+import {
+  type Build,
+  buildCheckout,
+  buildCommit,
+  cacheFolder,
+  findCommit,
+  stateOf,
+} from './builds.js';
 import { digestOfCode, openCache } from './cache.js';
-import type { Runner } from './compare.js';
-import { compareOn } from './compare.js';
-import type { Comparison } from './judge.js';
-import { judge } from './judge.js';
+import { type Runner, compareOn } from './compare.js';
+import { type Comparison, judge } from './judge.js';
 import { LIBRARIES } from './libraries.js';
 import { NODES } from './nodes.js';
 import { composeReport } from './report.js';
 import { readReleasedTraces, readStoredTraces } from './stored.js';
-import type { Outcome, Subject } from './subject.js';
-import { titleOf } from './subject.js';
+import { type Outcome, type Subject, titleOf } from './subject.js';
 import { listTraces } from './traces.js';
 import type { Job } from './worker.js';
 

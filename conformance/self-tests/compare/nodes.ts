@@ -1,4 +1,5 @@
 /** The cluster nodes of the comparison: plain, behind the timers of production code, and mutated. */
+
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { DESIGNS } from '../../subjects/designs/designs.js';
 import { fastNode } from '../../subjects/fast/node.js';
@@ -8,13 +9,15 @@ import { modelNode } from '../../subjects/model-node.js';
 import { NODE_VARIANTS } from '../../subjects/node-habits.js';
 import { NODE_BUGS, nodeModule } from '../../subjects/node.js';
 import { callingModule } from '../../subjects/nodes/calling.js';
-import type { RaftBug } from '../../subjects/nodes/raft.js';
-import { RAFT_NODES, raftModule } from '../../subjects/nodes/raft.js';
+import { type RaftBug, RAFT_NODES, raftModule } from '../../subjects/nodes/raft.js';
 import { resumingModule } from '../../subjects/nodes/resuming.js';
 import { reportingOnlyDecisions } from '../../subjects/nodes/test-cluster.js';
 import { TIMER_HABITS } from '../../subjects/nodes/timer-habits.js';
-import { registerModule } from '../../subjects/registers/node.js';
-import type { RegisterBug, RegisterVariantId } from '../../subjects/registers/node.js';
+import {
+  registerModule,
+  type RegisterBug,
+  type RegisterVariantId,
+} from '../../subjects/registers/node.js';
 import { REGISTER_NODES, REGISTER_VARIANTS } from '../../subjects/registers/registers.js';
 import { KNOWN_UNSAFE } from '../mutation-score/source/known-unsafe.js';
 import type { MutatedSubject } from '../mutation-score/source/subjects.js';

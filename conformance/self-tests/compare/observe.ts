@@ -1,4 +1,5 @@
 /** Runs a build on one trace or node, and keeps the parts of its report that are compared. */
+
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import type { Trace } from '../../../src/index.js';
 import type { Observation, Paxcheck, PlantedBug } from './subject.js';

@@ -1,11 +1,19 @@
 /** The comparison's report: what got worse, what got better, and the totals of each group. */
+
 import { plural } from '../../../src/base/base.js';
 import { formatTable } from '../../../src/tools/bench/results-text.js';
 import { FIRST_SEEDS } from './compare.js';
-import type { Change, Comparison } from './judge.js';
-import { describeSearches, describeVerdicts, judge, judgeGroup, rightOnes, sum } from './judge.js';
-import type { Outcome, Subject } from './subject.js';
-import { titleOf } from './subject.js';
+import {
+  type Change,
+  type Comparison,
+  describeSearches,
+  describeVerdicts,
+  judge,
+  judgeGroup,
+  rightOnes,
+  sum,
+} from './judge.js';
+import { type Outcome, type Subject, titleOf } from './subject.js';
 
 const HEADINGS = { worse: 'Worse', better: 'Better', different: 'Different' };
 

@@ -1,4 +1,5 @@
 /** The traces that the comparison reads from files. */
+
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';

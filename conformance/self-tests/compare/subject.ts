@@ -1,4 +1,5 @@
 /** What the comparison runs, and what it records. */
+
 import type * as Drive from '../../../src/drive.js';
 import type { Verdict } from '../../../src/index.js';
 import type { Checker } from '../erasure/properties.js';

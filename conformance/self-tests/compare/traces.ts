@@ -1,12 +1,16 @@
 /** The generated traces: simulated runs, whole and cut, and the scripts of exceptions.ts. */
+
 import fc from 'fast-check';
 import { randomSequence } from '../../../src/base/random.js';
-import type { LogBug } from '../../../src/testing/multi-paxos-simulator.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../src/testing/multi-paxos-simulator.js';
+import {
+  type LogBug,
+  LOG_BUGS,
+  logHeader,
+  logRun,
+} from '../../../src/testing/multi-paxos-simulator.js';
 import { cutsFor, filesOf, textOf } from '../erasure/cases.js';
 import type { Erasure } from '../erasure/erasures.js';
-import type { Order, Run, RunGenerator } from '../erasure/run.js';
-import { ORDERS } from '../erasure/run.js';
+import { type Order, type Run, type RunGenerator, ORDERS } from '../erasure/run.js';
 import { SOURCES, busyStoreRun } from '../erasure/sources.js';
 import { runSeedsOf } from '../erasure/survey.js';
 import { EXCEPTIONS } from './exceptions.js';

@@ -1,8 +1,8 @@
 /** Writes the runs of exceptions.ts as trace files, in each of their profiles and in both orders. */
+
 import { eventsOf } from '../../../src/trace-generator/notation.js';
 import { filesOf, textOf } from '../erasure/cases.js';
-import type { Order, Run, RunEvent } from '../erasure/run.js';
-import { ORDERS } from '../erasure/run.js';
+import { type Order, type Run, type RunEvent, ORDERS } from '../erasure/run.js';
 import type { Subject } from './subject.js';
 
 export interface Script {

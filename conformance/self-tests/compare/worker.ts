@@ -1,11 +1,11 @@
 /** Runs one job at a time. It is a process, not a thread, so that its CPU time is that of the job. */
+
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { LIBRARIES } from './libraries.js';
 import { NODES } from './nodes.js';
 import { observeTrace } from './observe.js';
-import type { Observation, Outcome, Paxcheck, Subject } from './subject.js';
-import { titleOf } from './subject.js';
+import { type Observation, type Outcome, type Paxcheck, type Subject, titleOf } from './subject.js';
 
 export interface Job {
   readonly dist: string;

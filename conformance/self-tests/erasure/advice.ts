@@ -2,6 +2,7 @@
  * The advice property: in a healthy run, following a printed remedy truthfully changes the input,
  * gets no line blamed, and removes the limitation that the remedy was printed for.
  */
+
 import type { BlindSpot } from '../../../src/check/evidence/types.js';
 import type { CheckResult } from '../../../src/index.js';
 import {
@@ -11,8 +12,7 @@ import {
   describeGap,
 } from '../../../src/report/check/evidence.js';
 import type { Case } from './cases.js';
-import type { Checker } from './properties.js';
-import { checkCase, falseBlame } from './properties.js';
+import { type Checker, checkCase, falseBlame } from './properties.js';
 import { follow } from './remedies.js';
 
 interface Limitation {

@@ -2,13 +2,11 @@
  * The last part of `npm run bench:logs`: the distribution of the CPU time from a short trace's text
  * to its report, with the default limits. The argument is the number of runs of each kind.
  */
+
 import fc from 'fast-check';
-import type { Trace } from '../../../src/index.js';
-import { checkAll, describeCheck, readTraces } from '../../../src/index.js';
-import type { Case } from './cases.js';
-import { cutsFor, filesOf, textOf } from './cases.js';
-import type { Order, Run } from './run.js';
-import { ORDERS } from './run.js';
+import { type Trace, checkAll, describeCheck, readTraces } from '../../../src/index.js';
+import { type Case, cutsFor, filesOf, textOf } from './cases.js';
+import { type Order, type Run, ORDERS } from './run.js';
 import { LONG_SOURCES, SOURCES } from './sources.js';
 
 const MAX_EVENTS = 1000;

@@ -1,10 +1,9 @@
 /** A case is a run, what is erased from it, and how the rest is written to files. */
+
 import fc from 'fast-check';
-import type { Erasure, Subset } from './erasures.js';
-import { erase } from './erasures.js';
+import { type Erasure, type Subset, erase } from './erasures.js';
 import { profileOf } from './profiles.js';
-import type { Order, Run, RunEvent } from './run.js';
-import { isDecision, without } from './run.js';
+import { type Order, type Run, type RunEvent, isDecision, without } from './run.js';
 
 export interface Case {
   readonly run: Run;

@@ -1,14 +1,14 @@
 /** Runs of the test nodes in the cluster simulator, on three and five nodes. */
+
+import { type NodeModule, LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
+import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
 import type { DrivenCluster } from '../../../src/drive/cluster/cluster.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
-import { nodeIds } from '../../../src/schedule/schedule.js';
-import { clusterTraceHeader } from '../../../src/drive/cluster/trace-recorder.js';
-import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
-import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
-import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
 import { simulateRun } from '../../../src/drive/cluster/simulation/simulator.js';
+import { clusterTraceHeader } from '../../../src/drive/cluster/trace-recorder.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import type { Run, RunEvent, RunHeader } from './run.js';
 
 const CLUSTER_SIZES = [3, 3, 5];

@@ -1,8 +1,7 @@
 /** Finds pairs of lines that no correct run can contain, whatever else is missing from the trace. */
-import type { ErasureProfile } from './profiles.js';
-import { profileOf } from './profiles.js';
-import type { Run, RunEvent, RunHeader } from './run.js';
-import { isDecision } from './run.js';
+
+import { type ErasureProfile, profileOf } from './profiles.js';
+import { type Run, type RunEvent, type RunHeader, isDecision } from './run.js';
 
 type PairTest = (
   earlier: RunEvent,

@@ -1,4 +1,5 @@
 /** Writes the same run with other ballots, node names and values. */
+
 import fc from 'fast-check';
 import type { Case } from './cases.js';
 import type { Run, RunEvent } from './run.js';

@@ -2,12 +2,12 @@
  * No false verdict on cut, partial or re-encoded traces. properties.ts states the properties. To
  * get a small trace for a failure, run the command that the failure names.
  */
+
 import { describe, expect, it } from 'vitest';
 import * as checker from '../../../src/index.js';
 import { describeCase } from './cases.js';
 import { featuresOf } from './features.js';
-import type { RunSource } from './run.js';
-import { ORDERS } from './run.js';
+import { type RunSource, ORDERS } from './run.js';
 import { conformingPercent } from './shares.js';
 import { SOURCES } from './sources.js';
 import { runSeedsOf, survey } from './survey.js';

@@ -1,8 +1,8 @@
 /** Removes from a run what the trace format lets a user omit. */
+
 import { randomBelow, randomNumbers } from '../../../src/base/random.js';
 import { profileOf } from './profiles.js';
-import type { Run, RunEvent, RunHeader } from './run.js';
-import { isDecision, lastSlotOf, without } from './run.js';
+import { type Run, type RunEvent, type RunHeader, isDecision, lastSlotOf, without } from './run.js';
 
 /** A seeded choice of about `percent` of the lines. */
 export interface Subset {

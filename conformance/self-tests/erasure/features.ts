@@ -1,6 +1,6 @@
 /** The situations that make a run realistic, as recognised from its lines. */
-import type { Run, RunEvent } from './run.js';
-import { isDecision } from './run.js';
+
+import { type Run, type RunEvent, isDecision } from './run.js';
 
 /** Returns true if a node logs the same event of this kind twice. */
 function repeats({ events }: Run, kind: string): boolean {

@@ -1,15 +1,19 @@
 /** Measures the verdicts of traces that start in mid-run, with the checker's default limits. */
+
 import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import type { CheckResult } from '../../../src/index.js';
 import type { Case } from './cases.js';
-import type { Erasure } from './erasures.js';
-import { firstWholeSlot, hasInvisibleCut } from './erasures.js';
-import type { Checker } from './properties.js';
-import { blameOf, checkCase } from './properties.js';
-import type { Order, Run, RunGenerator } from './run.js';
-import { isDecision, lastSlotOf, withSince } from './run.js';
-import type { SurveyOptions } from './survey.js';
-import { runSeedsOf } from './survey.js';
+import { type Erasure, firstWholeSlot, hasInvisibleCut } from './erasures.js';
+import { type Checker, blameOf, checkCase } from './properties.js';
+import {
+  type Order,
+  type Run,
+  type RunGenerator,
+  isDecision,
+  lastSlotOf,
+  withSince,
+} from './run.js';
+import { type SurveyOptions, runSeedsOf } from './survey.js';
 
 const MIN_WHOLE_SLOTS = 10;
 /** Half of the cuts "anywhere" fall within this many lines, which hold the first slots. */

@@ -1,8 +1,7 @@
 /** Runs of etcd's Raft, TiKV's Raft and OmniPaxos, which `npm run test:subjects` builds. */
-import type { ProgramName } from '../testing/whole-log-programs.js';
-import { traceOf } from '../testing/whole-log-programs.js';
-import type { Run, RunSource } from './run.js';
-import { parseRun, without } from './run.js';
+
+import { type ProgramName, traceOf } from '../testing/whole-log-programs.js';
+import { type Run, type RunSource, parseRun, without } from './run.js';
 
 /** The first events of a run are a run too, and are quicker to check. */
 const MAX_EVENTS = 800;

@@ -2,22 +2,20 @@
  * Checks the erasure properties on more cases than the tests do, and writes the smallest trace of
  * each kind of failure to a folder. docs/internals/development.md describes the options.
  */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as checker from '../../../src/index.js';
 import { findBadAdvice } from './advice.js';
-import type { Case } from './cases.js';
-import { describeCase, filesOf, textOf } from './cases.js';
+import { type Case, describeCase, filesOf, textOf } from './cases.js';
 import { reencode } from './encodings.js';
-import type { Outcome } from './late-starts.js';
-import { LATE_START_MEASURES, LAYOUTS, measureLateStarts } from './late-starts.js';
+import { type Outcome, LATE_START_MEASURES, LAYOUTS, measureLateStarts } from './late-starts.js';
 import { checkCase } from './properties.js';
 import { ORDERS } from './run.js';
 import { shrink } from './shrink.js';
 import { LATE_START_SOURCES, SOURCES } from './sources.js';
-import type { Failure } from './survey.js';
-import { survey } from './survey.js';
+import { type Failure, survey } from './survey.js';
 import { RUST_SOURCES, SIMULATOR_SOURCES } from './windows/sources.js';
 import { surveyWindows } from './windows/windows.js';
 

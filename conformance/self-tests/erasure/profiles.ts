@@ -1,4 +1,5 @@
 /** What the erasure properties need to know about each profile. */
+
 import type { RunHeader } from './run.js';
 
 /**

@@ -1,14 +1,13 @@
 /** The three properties. Each returns how a case violates it, or undefined if it holds. */
+
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../../src/check/pipeline.js';
 import type * as Paxcheck from '../../../src/index.js';
 import type { CheckResult, Finding, Trace } from '../../../src/index.js';
-import type { Case } from './cases.js';
-import { filesOf, textOf } from './cases.js';
+import { type Case, filesOf, textOf } from './cases.js';
 import { hasDisagreement, isContradictory } from './contradictions.js';
 import type { Encoding } from './encodings.js';
 import { hasInvisibleCut } from './erasures.js';
-import type { Run } from './run.js';
-import { withSince } from './run.js';
+import { type Run, withSince } from './run.js';
 
 /** The checker is a parameter so that another version can be measured on the same cases. */
 export type Checker = Pick<typeof Paxcheck, 'readTraces' | 'checkAll'>;

@@ -1,11 +1,10 @@
 /** What a user who knows the whole run does on reading each remedy. */
+
 import { check } from '../../../src/index.js';
 import { traceIn } from '../../../src/testing/stored.nodejs.js';
 import type { ConfigureEvent } from '../../../src/trace/wire/wire.js';
-import type { Case } from './cases.js';
-import { textOf } from './cases.js';
-import type { Erasure } from './erasures.js';
-import { erase, firstWholeSlot, removesLine } from './erasures.js';
+import { type Case, textOf } from './cases.js';
+import { type Erasure, erase, firstWholeSlot, removesLine } from './erasures.js';
 import { isDecision, lastSlotOf, withSince } from './run.js';
 
 /**

@@ -1,4 +1,5 @@
 /** Measures how many rotated and cut healthy runs conform after the printed advice is followed. */
+
 import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import * as checker from '../../../src/index.js';
 import { describeGap } from '../../../src/report/check/evidence.js';

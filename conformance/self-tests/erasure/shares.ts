@@ -2,13 +2,12 @@
  * Measures how many healthy traces still conform when they are cut. Answering `inconclusive` to
  * everything would satisfy the erasure property.
  */
+
 import fc from 'fast-check';
 import { cutsFor } from './cases.js';
-import type { Checker } from './properties.js';
-import { checkCase } from './properties.js';
+import { type Checker, checkCase } from './properties.js';
 import type { RunSource } from './run.js';
-import type { SurveyOptions } from './survey.js';
-import { runSeedsOf } from './survey.js';
+import { type SurveyOptions, runSeedsOf } from './survey.js';
 
 const CUTS_PER_RUN = 3;
 

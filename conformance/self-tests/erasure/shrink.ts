@@ -1,9 +1,9 @@
 /** Makes a failing case small, by undoing the erasures that it does not need and cutting its ends. */
+
 import type { Case } from './cases.js';
 import { erase } from './erasures.js';
 import type { Checker } from './properties.js';
-import type { Failure } from './survey.js';
-import { runTrial } from './survey.js';
+import { type Failure, runTrial } from './survey.js';
 
 export async function shrink(checker: Checker, failure: Failure): Promise<Failure> {
   let { testCase } = failure;

@@ -1,4 +1,5 @@
 /** The index `i` orders a per-node trace, so the order of its lines must not change the result. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkNodeLogs } from '../../../src/check/pipeline.js';

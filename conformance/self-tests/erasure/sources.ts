@@ -1,4 +1,5 @@
 /** The sources of runs, for every profile. */
+
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { fastNode } from '../../subjects/fast/node.js';
 import type { Bug, Settings } from '../../subjects/kv-store/messages.js';
@@ -8,8 +9,7 @@ import { NODE_BUGS, nodeModule } from '../../subjects/node.js';
 import { withResends } from '../../subjects/nodes/resending.js';
 import { REGISTER_BUGS, registerModule } from '../../subjects/registers/node.js';
 import { clusterRun } from './cluster-runs.js';
-import type { Run, RunGenerator, RunSource } from './run.js';
-import { parseRun } from './run.js';
+import { type Run, type RunGenerator, type RunSource, parseRun } from './run.js';
 import { LONG_RAFT_SOURCE, WHOLE_LOG_SOURCES } from './whole-log-runs.js';
 
 const pick = <Item>(items: readonly Item[], seed: number): Item => items[seed % items.length]!;

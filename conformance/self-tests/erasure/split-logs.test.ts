@@ -1,4 +1,5 @@
 /** The erasure property for log files that are read through a map with total order. */
+
 import { expect, it } from 'vitest';
 import { readMap } from '../../../src/map/map-file.js';
 import { checkLogs } from '../../../src/map/testing/check-logs.js';

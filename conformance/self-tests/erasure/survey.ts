@@ -1,13 +1,12 @@
 /** Checks the properties on seeded cases from one source. */
+
 import fc from 'fast-check';
 import { findBadAdvice } from './advice.js';
-import type { Case } from './cases.js';
-import { casesFor } from './cases.js';
+import { type Case, casesFor } from './cases.js';
 import { isContradictory } from './contradictions.js';
-import type { Encoding } from './encodings.js';
-import { encodings, reencode } from './encodings.js';
-import type { Checker } from './properties.js';
+import { type Encoding, encodings, reencode } from './encodings.js';
 import {
+  type Checker,
   changedVerdict,
   checkCase,
   checkedRunsOf,

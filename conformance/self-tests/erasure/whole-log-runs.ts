@@ -1,6 +1,7 @@
 /** Runs of simulated Raft and Sequence Paxos clusters. */
-import type { SimulationOptions } from '../../../src/check/profiles/whole-log/testing/simulator.js';
+
 import {
+  type SimulationOptions,
   SIMULATED_BUGS,
   simulateRun,
 } from '../../../src/check/profiles/whole-log/testing/simulator.js';

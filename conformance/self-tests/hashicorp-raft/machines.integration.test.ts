@@ -1,4 +1,5 @@
 /** Runs correct and faulty state machines in the hashicorp/raft adapter, with its default flags. */
+
 import { execSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { basename } from 'node:path';

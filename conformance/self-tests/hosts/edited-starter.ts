@@ -1,4 +1,5 @@
 // Builds a variant of a cluster starter, and runs a short search on it.
+
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // Finds the languages that have a host, each described by the `language.json` of its folder.
+
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // Runs a host's lease node under paxcheck itself; see README.md.
+
 import { fileURLToPath } from 'node:url';
 import { runPaxcheck } from '../../../src/testing/cli.js';
 

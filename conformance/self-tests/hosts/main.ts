@@ -1,4 +1,5 @@
 // Runs the scenarios against each language's host; see README.md.
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

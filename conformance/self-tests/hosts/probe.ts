@@ -1,4 +1,5 @@
 // Plays paxcheck's part of the driver protocol, and hides how a host names and groups its timers.
+
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync } from 'node:fs';

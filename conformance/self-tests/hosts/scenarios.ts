@@ -1,4 +1,5 @@
 // What every host must do. Each scenario begins in a new run of a process that earlier ones have used.
+
 import { deepEqual, equal, match, notDeepEqual, ok, rejects } from 'node:assert/strict';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** Users copy a host, and only its version tells them that their copy is out of date. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

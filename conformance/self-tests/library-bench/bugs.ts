@@ -1,7 +1,7 @@
 /** The known bugs of the releases, and the failures that count as finding them. */
+
 import type { Failure } from './failure.js';
-import type { Fix } from './fixes.js';
-import { FIXES, LIBRARIES } from './fixes.js';
+import { type Fix, FIXES, LIBRARIES } from './fixes.js';
 import type { ReleaseName } from './releases.js';
 import {
   copiesCommitIndex,

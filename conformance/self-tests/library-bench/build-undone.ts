@@ -2,6 +2,7 @@
  * Usage, in an adapter's folder: build-undone.ts LIBRARY. Builds the adapter as build/undone/node,
  * against a copy of the library that has the edits of fixes.ts.
  */
+
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -13,8 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Library } from './fixes.js';
-import { FIXES, SWITCH } from './fixes.js';
+import { type Library, FIXES, SWITCH } from './fixes.js';
 
 const OUTPUT = 'build/undone';
 const ADAPTER_COPY = join(OUTPUT, 'adapter');

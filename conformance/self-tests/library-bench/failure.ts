@@ -1,4 +1,5 @@
 /** One form for the findings of the cluster test and of the acceptor test. */
+
 import { checkTrace } from '../../../src/check/pipeline.js';
 import type { AcceptorReport, ClusterReport } from '../../../src/drive/drive.js';
 import { readTraces } from '../../../src/library/traces.js';

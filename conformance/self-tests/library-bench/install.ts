@@ -1,8 +1,8 @@
 /** Builds each release at most once in a process. */
+
 import { install } from '../installers.mjs';
 import { BUGS } from './bugs.js';
-import type { ReleaseName } from './releases.js';
-import { releaseOf } from './releases.js';
+import { type ReleaseName, releaseOf } from './releases.js';
 
 const installErrors = new Map<string, string | null>();
 

@@ -1,4 +1,5 @@
 /** `npm run bench:libraries`. See docs/internals/development.md. */
+
 import { mkdirSync } from 'node:fs';
 import { Command, Option } from '@commander-js/extra-typings';
 import { createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
@@ -6,14 +7,11 @@ import { resolveUserPath } from '../../../src/tools/bench/peers/files.js';
 import { ToolError } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import { installWithFixes } from './install.js';
-import type { ReleaseName } from './releases.js';
-import { RELEASE_NAMES, selectorsOf } from './releases.js';
-import type { Check } from './replay.js';
-import { checkRelease, hasChecks, summarizeChecks } from './replay.js';
+import { type ReleaseName, RELEASE_NAMES, selectorsOf } from './releases.js';
+import { type Check, checkRelease, hasChecks, summarizeChecks } from './replay.js';
 import { recordSchedules } from './schedules.js';
 import { missedGoals, scoresOf } from './score.js';
-import type { Search, Setup } from './search.js';
-import { MAX_SEARCH_SECONDS, searchRelease } from './search.js';
+import { type Search, type Setup, MAX_SEARCH_SECONDS, searchRelease } from './search.js';
 import { describeSearch, markdownTables } from './text.js';
 
 function fail(reason: string): void {

@@ -1,10 +1,16 @@
 /** The releases that the benchmark installs, each with one configuration of its adapter. */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Installer } from '../installers.mjs';
-import { ADAPTERS, SUBJECTS, cargoBuild, goBuild, pipInstall } from '../installers.mjs';
-import type { Fix } from './fixes.js';
-import { FIXES, LIBRARIES, SWITCH } from './fixes.js';
+import {
+  type Installer,
+  ADAPTERS,
+  SUBJECTS,
+  cargoBuild,
+  goBuild,
+  pipInstall,
+} from '../installers.mjs';
+import { type Fix, FIXES, LIBRARIES, SWITCH } from './fixes.js';
 
 export interface Release {
   /** The adapter's folder in conformance/adapters. */

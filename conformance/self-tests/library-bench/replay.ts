@@ -1,14 +1,12 @@
 /** `--replay`: checks the verdicts on a release without a long search. */
+
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Bug } from './bugs.js';
-import { BUGS, shows } from './bugs.js';
-import type { ReleaseName } from './releases.js';
-import { releaseOf } from './releases.js';
+import { type Bug, BUGS, shows } from './bugs.js';
+import { type ReleaseName, releaseOf } from './releases.js';
 import { scheduleFileOf } from './schedules.js';
 import { missedGoals } from './score.js';
-import type { Replay, Setup } from './search.js';
-import { effectOfFix, replayOn, searchRelease } from './search.js';
+import { type Replay, type Setup, effectOfFix, replayOn, searchRelease } from './search.js';
 
 /** The first 32 runs of a search have each kind of run. */
 const SHORT_SEARCH = ['--threads=1', '--random-runs=32', '--max-schedules=5', '--shrink-runs=0'];

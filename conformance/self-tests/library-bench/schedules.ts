@@ -1,4 +1,5 @@
 /** The folder schedules/, which has one failing schedule for each bug of a cluster. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { serializeSchedule } from '../../../src/drive/drive.js';

@@ -1,6 +1,6 @@
 /** Decides which searches found a bug, and whether the benchmark meets its goals. */
-import type { Bug } from './bugs.js';
-import { BUGS } from './bugs.js';
+
+import { type Bug, BUGS } from './bugs.js';
 import { releaseOf } from './releases.js';
 import type { AttributedFailure, Search } from './search.js';
 

@@ -1,15 +1,13 @@
 /** Searches one release with one seed, and attributes the failures to known bugs. */
+
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AcceptorReport, ClusterReport } from '../../../src/drive/drive.js';
 import { ToolError } from '../../../src/tools/bench/peers/tools.js';
 import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
-import type { Bug } from './bugs.js';
-import { bugsToLookFor, shows } from './bugs.js';
-import type { Failure } from './failure.js';
-import { failuresOf } from './failure.js';
-import type { ReleaseName } from './releases.js';
-import { releaseOf } from './releases.js';
+import { type Bug, bugsToLookFor, shows } from './bugs.js';
+import { type Failure, failuresOf } from './failure.js';
+import { type ReleaseName, releaseOf } from './releases.js';
 
 export const MAX_SEARCH_SECONDS = 3600;
 const POLL_MS = 1000;

@@ -2,6 +2,7 @@
  * Recognises a bug's mechanism in a counterexample, where several bugs of a library violate the
  * same rule. The search knows nothing of these tests.
  */
+
 import type { Delivery, Failure, LogEvent } from './failure.js';
 
 const ownEvents = ({ events, node }: Failure, kind: string): LogEvent[] =>

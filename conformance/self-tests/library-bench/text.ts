@@ -1,4 +1,5 @@
 /** The benchmark's progress lines and its Markdown tables. */
+
 import { median } from '../../../src/tools/bench/statistics.js';
 import { releaseOf } from './releases.js';
 import type { Score } from './score.js';

@@ -1,4 +1,5 @@
 // A writer sends one value to a store, which acknowledges it with that value.
+
 import { nodeProtocol } from 'paxcheck/model';
 
 export default nodeProtocol({

@@ -2,12 +2,17 @@
  * Decides whether a model allows a trace by searching the global states of the cluster. A handler
  * puts its sends into the node's outbox, and a send line moves one from there into the network.
  */
+
 import type { Cluster, ClusterNode } from '../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
-import { crashSteps, localSteps } from '../../../model/nodes/local-steps.js';
-import type { LocalStep } from '../../../model/nodes/local-steps.js';
-import { isFifo, keepsOneCopy, networkEvents, withEnvelope } from '../../../model/nodes/network.js';
-import type { Inbox } from '../../../model/nodes/network.js';
+import { crashSteps, localSteps, type LocalStep } from '../../../model/nodes/local-steps.js';
+import {
+  isFifo,
+  keepsOneCopy,
+  networkEvents,
+  withEnvelope,
+  type Inbox,
+} from '../../../model/nodes/network.js';
 import { stateAfter } from '../../../model/nodes/node-protocol.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { ModelLine } from '../../../src/check/node-model/types.js';

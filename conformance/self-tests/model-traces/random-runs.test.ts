@@ -8,13 +8,11 @@ import viewstampedReplication from '../../../docs/examples/viewstamped-replicati
 import { withSpare } from '../../../model/nodes/cluster.js';
 import { clusterBehind, nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
-import { randomBelow, randomSequence } from '../../../src/base/random.js';
-import type { RandomNumbers } from '../../../src/base/random.js';
+import { randomBelow, randomSequence, type RandomNumbers } from '../../../src/base/random.js';
 import { checkModelTrace } from '../../../src/check/node-model/check.js';
 import type { ClusterProtocol } from '../../../src/check/node-model/invariants.js';
 import { sampleOf } from '../../../src/testing/sample.js';
-import { allowsNaively } from './naive-search.js';
-import type { Logs } from './naive-search.js';
+import { allowsNaively, type Logs } from './naive-search.js';
 
 const SCALE = process.env.PAXCHECK_SLOW === undefined ? 1 : 10;
 

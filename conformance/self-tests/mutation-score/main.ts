@@ -5,16 +5,16 @@
  * models/ does the same for the vectors of node models, and with `held-out`, held-out/ scores the
  * vectors on leaders that were not used for tuning. Whole nodes are scored by ../compare.
  */
+
 import {
   SUITES,
   describeScores,
   describeSummary,
   acceptorEntries as entries,
   scoreOf,
+  type Score,
 } from './mutation-score.js';
-import type { Score } from './mutation-score.js';
-import { roleEntries } from './roles.js';
-import type { SuiteEntry } from './roles.js';
+import { roleEntries, type SuiteEntry } from './roles.js';
 
 const isJson = process.argv.includes('--json');
 const requestedNames = process.argv.slice(2).filter((argument) => argument !== '--json');

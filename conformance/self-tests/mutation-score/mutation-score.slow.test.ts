@@ -1,26 +1,25 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { AcceptorModule } from '../../../src/drive/drive.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import { driveClusterModule, driveModule } from '../../../src/drive/drive.js';
-import {
-  describeScores,
-  describeSummary,
-  acceptorEntries,
-  scoreOf,
-  titleOf,
-} from './mutation-score.js';
-import type { Score } from './mutation-score.js';
-import { roleEntries } from './roles.js';
+import { type AcceptorModule, driveClusterModule, driveModule } from '../../../src/drive/drive.js';
 import { mutantModule } from '../../subjects/mutant.js';
 import { NODE_VARIANTS } from '../../subjects/node-habits.js';
-import { ENCODING_ACCEPTORS } from '../../subjects/ordinary.js';
 import {
   RARE_BUG_ACCEPTORS,
   strictCounterAcceptor,
   periodicallyWrongAcceptor,
   withRewrittenReplies,
 } from '../../subjects/occasional.js';
+import { ENCODING_ACCEPTORS } from '../../subjects/ordinary.js';
+import {
+  describeScores,
+  describeSummary,
+  acceptorEntries,
+  scoreOf,
+  titleOf,
+  type Score,
+} from './mutation-score.js';
+import { roleEntries } from './roles.js';
 
 /** True if PAXCHECK_SLOW=all, which tests every implementation and takes many minutes. */
 const RUNS_ALL_TESTS = process.env.PAXCHECK_SLOW === 'all';

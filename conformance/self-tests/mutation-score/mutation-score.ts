@@ -3,12 +3,17 @@
  * legitimate variant must pass. This file covers acceptors and formats the scores. roles.ts covers
  * leaders and learners, and main.ts is the command.
  */
+
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { AcceptorReport, AcceptorModule, DriveOptions } from '../../../src/drive/drive.js';
-import { driveModule } from '../../../src/drive/drive.js';
+import {
+  type AcceptorReport,
+  type AcceptorModule,
+  type DriveOptions,
+  driveModule,
+} from '../../../src/drive/drive.js';
+import { ACCEPTOR_VARIANTS } from '../../subjects/legitimate.js';
 import { mutantModule } from '../../subjects/mutant.js';
 import { strictCounterAcceptor, RARE_BUG_ACCEPTORS } from '../../subjects/occasional.js';
-import { ACCEPTOR_VARIANTS } from '../../subjects/legitimate.js';
 import { ENCODING_ACCEPTORS } from '../../subjects/ordinary.js';
 import { REGISTER_ACCEPTORS } from '../../subjects/registers/registers.js';
 

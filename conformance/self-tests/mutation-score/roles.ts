@@ -1,9 +1,14 @@
 /** Computes the mutation score of the leader and learner suites. */
+
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { driveRoleModule } from '../../../src/drive/drive.js';
-import type { RoleReport } from '../../../src/drive/drive.js';
-import type { ExpectedOutcome, Score, SuiteName } from './mutation-score.js';
-import { titleOf } from './mutation-score.js';
+import { driveRoleModule, type RoleReport } from '../../../src/drive/drive.js';
+import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';
+import { UNSAFE_LEADER_VARIANTS } from '../../subjects/leader-habits.js';
+import { UNSAFE_LEARNER_VARIANTS } from '../../subjects/learner-habits.js';
+import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
+import { type RegisterLeaderBug, registerLeader } from '../../subjects/registers/leader.js';
+import { REGISTER_LEADERS } from '../../subjects/registers/registers.js';
+import { UNSAFE_STATEFUL_LEADERS } from '../../subjects/remembering.js';
 import {
   UNDETECTABLE_MUTANTS,
   ROLE_VARIANTS,
@@ -11,14 +16,7 @@ import {
   mutantLeader,
   mutantLearner,
 } from '../../subjects/roles.js';
-import { UNSAFE_STATEFUL_LEADERS } from '../../subjects/remembering.js';
-import { UNSAFE_LEADER_VARIANTS } from '../../subjects/leader-habits.js';
-import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
-import { UNSAFE_LEARNER_VARIANTS } from '../../subjects/learner-habits.js';
-import type { RegisterLeaderBug } from '../../subjects/registers/leader.js';
-import { registerLeader } from '../../subjects/registers/leader.js';
-import { REGISTER_LEADERS } from '../../subjects/registers/registers.js';
-import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';
+import { type ExpectedOutcome, type Score, type SuiteName, titleOf } from './mutation-score.js';
 
 export interface SuiteEntry {
   readonly suite: SuiteName;

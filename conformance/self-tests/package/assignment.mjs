@@ -1,5 +1,6 @@
 // Follows docs/guides/assignment.md, and grades solutions with the command in teaching.md.
 // Usage: node conformance/self-tests/package/assignment.mjs PACKED.tgz
+
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

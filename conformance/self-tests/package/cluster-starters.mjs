@@ -2,6 +2,7 @@
 // each planted bug, print a command that reproduces it, and replay a saved failure. Needs the
 // TypeScript loader.
 // Arguments: PAXCHECK [LANGUAGE...]
+
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

@@ -1,5 +1,6 @@
 // Checks that a CommonJS project can require each entry point and find its types, and that each
 // exported schema compiles with ajv's default rules.
+
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';

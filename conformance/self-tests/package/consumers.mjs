@@ -1,6 +1,7 @@
 // Compiles the programs in conformance/self-tests/package/consumer and the docstring examples against the packed package.
 // Covers the oldest supported TypeScript and newer versions, and each module resolution mode, with
 // library type checks on. Run `npm run build` first.
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 // Follows the guide's recipe for Go code with blocking RPC, in a project that has no go.mod. The
 // correct implementation must pass and each planted bug must fail, with sequential and with parallel
 // calls. Usage: node conformance/self-tests/package/go-rpc.mjs PAXCHECK
+
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,5 +1,6 @@
 // Checks that an installed paxcheck, with its dependencies, does not disturb the build or the tests
 // of a project in another language. Usage: node conformance/self-tests/package/host-projects.mjs PACKED.tgz
+
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

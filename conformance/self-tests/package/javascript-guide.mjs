@@ -3,6 +3,7 @@
 //
 // A block that starts with a file name in a comment is that file, a `diff` block edits the wrapper,
 // and a `bash` block is the recipe's command.
+
 import assert from 'node:assert/strict';
 import {
   copyFileSync,

@@ -3,6 +3,7 @@
 //
 // Each line of a `bash` block must exit with 0, or with 1 if it ends in "# fails". A `diff` block
 // edits the replica. A `text` block is a part of the preceding command's output.
+
 import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';

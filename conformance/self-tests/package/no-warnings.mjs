@@ -1,4 +1,5 @@
 // Checks that the installed package loads users' TypeScript without a warning from this Node.
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 // Follows the guide to testing a program, in Python and Go. The sample must pass the guide's short
 // test. With --full, the generated test must also find a planted bug, and pass without it.
 // Arguments: PAXCHECK [--full]
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

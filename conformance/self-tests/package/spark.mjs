@@ -1,6 +1,7 @@
 // Lints the packaged Spark job, and runs it with PySpark in local mode on loopback.
 // Usage: node conformance/self-tests/package/spark.mjs PAXCHECK PACKAGE_FOLDER. PAXCHECK is the path of an installed command.
 // Python packages go into a temporary folder; SPARK_TOOLS names a folder that already has them.
+
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,5 +1,6 @@
 // Follows docs/tracing-tutorial.md in empty projects, and runs the generated CI jobs after each commit.
 // Usage: node conformance/self-tests/package/tracing-tutorial.mjs PACKED.tgz [--write]. With --write, it updates the page's report.
+
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

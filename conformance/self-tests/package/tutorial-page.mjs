@@ -4,6 +4,7 @@
 // "# fails". A `diff` block edits the program. A `text` block is the output of the preceding
 // command; with --write on the command line, it is updated instead of compared. If it has a line
 // of "...", it shows only the marked steps of a schedule.
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

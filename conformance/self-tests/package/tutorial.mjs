@@ -1,4 +1,5 @@
 // Follows docs/tutorial.md in an empty project. With --write, it updates the page's report.
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // Runs commands as a user of the installed package would, for the scripts that test it.
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -3,6 +3,7 @@
 // that nothing is compiled twice. Then plants a bug in the example, which the test must report.
 // Finally replaces the vectors with those of a model, whose unfilled adapter must fail the test.
 // Usage: node conformance/self-tests/package/vectors.mjs PAXCHECK [LANGUAGE...]
+
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';

@@ -1,14 +1,15 @@
 /** Compares the reduced search of a seeded random model with the unreduced one. */
+
 import { expect } from 'vitest';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
 import { isFifo } from '../../../model/nodes/network.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeAction, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
-import { exploreProtocol } from '../../../src/engine/general/protocol.js';
-import type {
-  ProtocolOptions,
-  ProtocolSearchResult,
+import {
+  exploreProtocol,
+  type ProtocolOptions,
+  type ProtocolSearchResult,
 } from '../../../src/engine/general/protocol.js';
 import { coverageWarnings } from '../../../src/report/explore/action-coverage.js';
 import { moduleModel } from '../../../src/report/explore/general/module-report.js';

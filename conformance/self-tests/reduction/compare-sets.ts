@@ -1,12 +1,15 @@
 /** Compares the search on sets of states with the ordinary reduced search. */
+
 import { expect } from 'vitest';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
 import { keepsOneCopy } from '../../../model/nodes/network.js';
 import { clusterBehind, nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeAction, NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
-import { exploreProtocol } from '../../../src/engine/general/protocol.js';
-import type { ProtocolSearchResult } from '../../../src/engine/general/protocol.js';
+import {
+  exploreProtocol,
+  type ProtocolSearchResult,
+} from '../../../src/engine/general/protocol.js';
 import { burstModel } from '../../../src/engine/testing/burst-node-model.js';
 import { phasedModel } from '../../../src/engine/testing/phased-node-model.js';
 import {

@@ -1,4 +1,5 @@
 /** Tests the search for a run to a violation that sets have reached. sets.test.ts has random models. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import { GuidedFrontier } from '../../../src/engine/general/nodes/sets/guided-frontier.js';

@@ -1,4 +1,5 @@
 /** Reduced searches on the networks that consume their messages. */
+
 import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';

@@ -1,4 +1,5 @@
 /** Models in which a message only seems dead, for reasons that random models rarely produce. */
+
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup } from '../../../model/nodes/types.js';

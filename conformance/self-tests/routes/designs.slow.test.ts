@@ -1,5 +1,8 @@
 /** Measures false alarms: no route may reject a combination of safe design choices. */
+
 import { describe, expect, it } from 'vitest';
+import { randomBelow, randomNumbers } from '../../../src/base/random.js';
+import { isSafetyRule } from '../../../src/drive/acceptor/review.js';
 import {
   createModuleTarget,
   describeAnyReport,
@@ -7,17 +10,14 @@ import {
   driveInputs,
   driveRoleModule,
   parseInputs,
+  type NamedInputs,
 } from '../../../src/drive/drive.js';
-import type { NamedInputs } from '../../../src/drive/drive.js';
-import { isSafetyRule } from '../../../src/drive/acceptor/review.js';
-import { randomBelow, randomNumbers } from '../../../src/base/random.js';
 import { checkAll, readTraces } from '../../../src/index.js';
 import type { LogDesign } from '../../subjects/log-designs.js';
 import { logModule } from '../../subjects/log-node.js';
 import { run } from '../../vectors/typescript/runner.js';
 import { simulateCluster } from '../erasure/cluster-runs.js';
-import type { Order } from '../erasure/run.js';
-import { ORDERS, parseRun } from '../erasure/run.js';
+import { type Order, ORDERS, parseRun } from '../erasure/run.js';
 import { abilitiesOf } from '../vectors/module-adapter.js';
 import { loadShipped } from '../vectors/shipped-files.js';
 import { coveringDesigns } from './testing/covering-designs.js';

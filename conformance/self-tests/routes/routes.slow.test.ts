@@ -3,45 +3,44 @@
  * implementation and how that route judged it, and gives the same behaviour to the other routes.
  * A route that does not provoke a bug contradicts no other.
  */
+
 import { describe, expect, it, vi } from 'vitest';
+import { type Finding, isSafetyFinding } from '../../../src/check/rules/finding.js';
+import { isSafetyRule } from '../../../src/drive/acceptor/review.js';
+import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
 import {
   createModuleTarget,
   driveInputs,
   driveRoleModule,
   parseInputs,
+  type NamedInputs,
 } from '../../../src/drive/drive.js';
-import type { NamedInputs } from '../../../src/drive/drive.js';
-import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
-import { isSafetyRule } from '../../../src/drive/acceptor/review.js';
-import type { Finding } from '../../../src/check/rules/finding.js';
-import { isSafetyFinding } from '../../../src/check/rules/finding.js';
 import { RoleFindings } from '../../../src/drive/leader-learner/explore.js';
 import {
   checkLastStep,
   toCaseTrace,
 } from '../../../src/drive/leader-learner/scenario/check-scenario.js';
-import type { Scenario } from '../../../src/drive/leader-learner/scenario/scenario.js';
-import { inputsKeyOf } from '../../../src/drive/leader-learner/scenario/scenario.js';
-import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';
-import type { ScenarioConfig } from '../../../src/drive/leader-learner/scenario/trace.js';
 import { nodeActionsOf } from '../../../src/drive/leader-learner/scenario/own-replies.js';
-import { scenarioToTrace } from '../../../src/drive/leader-learner/scenario/trace.js';
+import { type Scenario, inputsKeyOf } from '../../../src/drive/leader-learner/scenario/scenario.js';
+import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';
+import {
+  type ScenarioConfig,
+  scenarioToTrace,
+} from '../../../src/drive/leader-learner/scenario/trace.js';
 import type { Trace } from '../../../src/trace/trace.js';
 import { declaringRunStart } from '../../../src/trace/wire/versions.js';
 import type { TraceEvent, TraceHeader } from '../../../src/trace/wire/wire.js';
 import { writeTrace } from '../../../src/trace/write.js';
+import { type Message, type VectorFile, run } from '../../vectors/typescript/runner.js';
 import { simulateCluster } from '../erasure/cluster-runs.js';
 import { traceOfExchanges } from '../vectors/differential/checker-oracle.js';
-import type { Exchange } from '../vectors/differential/faulty-node.js';
-import { messageOf } from '../vectors/differential/faulty-node.js';
+import { type Exchange, messageOf } from '../vectors/differential/faulty-node.js';
 import { abilitiesOf, startModule } from '../vectors/module-adapter.js';
 import { loadShipped } from '../vectors/shipped-files.js';
-import type { Message, VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 import { hasUnusualProposal, sampleOf } from './testing/samples.js';
 import { judgeSavedTrace } from './testing/saved-trace.js';
-import type { Subject } from './testing/subjects.js';
 import {
+  type Subject,
   ACCEPTORS,
   CLUSTER_NODES,
   COLOCATED_NODES,

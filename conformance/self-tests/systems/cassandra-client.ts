@@ -1,4 +1,5 @@
 /** A connection to one Cassandra node, through the Node.js driver. */
+
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { DRIVER_FOLDER } from './cassandra-install.js';

@@ -1,12 +1,21 @@
 /** Three real Cassandra nodes on loopback addresses, with all their files in one folder. */
+
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, cpSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CassandraClient } from './cassandra-client.js';
 import { CQLSH_FOLDER, findJava } from './cassandra-install.js';
-import type { Node, Ports, Release } from './cassandra-node.js';
-import { addressOf, configureNode, dataFolderOf, logFileOf, NODES } from './cassandra-node.js';
+import {
+  type Node,
+  type Ports,
+  type Release,
+  addressOf,
+  configureNode,
+  dataFolderOf,
+  logFileOf,
+  NODES,
+} from './cassandra-node.js';
 import { freePorts } from './ports.js';
 import { isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
 import { SystemUnavailable } from './system.js';

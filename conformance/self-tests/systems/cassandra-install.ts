@@ -1,4 +1,5 @@
 /** Downloads Cassandra and its clients into `node_modules/.cache`, and finds a Java that fits. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,5 @@
 /** The configuration and command line of one Cassandra node. */
+
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

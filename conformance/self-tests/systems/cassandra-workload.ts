@@ -2,6 +2,7 @@
  * Lightweight transactions on registers, recorded as a Jepsen history. A register is the static
  * column of a partition with a composite key. Two tables use the same keys.
  */
+
 import type { CassandraClient, Query, Row } from './cassandra-client.js';
 import { REPLICATION } from './cassandra-cluster.js';
 import { SystemUnavailable } from './system.js';

@@ -1,18 +1,15 @@
 /** Scenarios for a real Cassandra cluster, with the verdicts that each kind of file must get. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CassandraCluster } from './cassandra-cluster.js';
 import { installCassandra } from './cassandra-install.js';
-import type { Release } from './cassandra-node.js';
-import { logFileOf, NODES } from './cassandra-node.js';
-import type { Register } from './cassandra-workload.js';
-import { SCHEMA, shellSession, Workload } from './cassandra-workload.js';
-import type { CheckResult } from './check.js';
-import { check } from './check.js';
+import { type Release, logFileOf, NODES } from './cassandra-node.js';
+import { type Register, SCHEMA, shellSession, Workload } from './cassandra-workload.js';
+import { type CheckResult, check } from './check.js';
 import { killAll } from './processes.js';
-import type { Scenario, System } from './system.js';
-import { SystemUnavailable } from './system.js';
+import { type Scenario, type System, SystemUnavailable } from './system.js';
 
 const ACCOUNT: Register = { table: 'bank.accounts', shard: 1 };
 const LIMIT: Register = { table: 'bank.limits', shard: 1 };

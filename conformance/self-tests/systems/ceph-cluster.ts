@@ -1,4 +1,5 @@
 /** Three real Ceph monitors on the loopback interface, with all their files in one folder. */
+
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -6,8 +7,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from './ports.js';
-import type { Output } from './processes.js';
-import { isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
+import { type Output, isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
 import { SystemUnavailable } from './system.js';
 
 export const PROGRAMS = ['ceph-mon', 'ceph', 'monmaptool', 'ceph-kvstore-tool'];

@@ -2,6 +2,7 @@
  * Scenarios for a real Ceph cluster, with the verdict that `paxcheck check mon.*.log` must give for
  * each.
  */
+
 import assert from 'node:assert/strict';
 import { CephCluster, MONITORS, PACKAGES, PROGRAMS } from './ceph-cluster.js';
 import { checkOneTrace } from './check.js';

@@ -1,4 +1,5 @@
 /** Runs `paxcheck check` from the sources, as a user would run it on a system's log files. */
+
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { run } from './processes.js';

@@ -1,11 +1,11 @@
 /** Real etcd members on the loopback interface, with all their files in one folder. */
+
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, cpSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from './ports.js';
-import type { Output } from './processes.js';
-import { isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
+import { type Output, isRunning, run, start, stop, TIMEOUT_MS } from './processes.js';
 import { SystemUnavailable } from './system.js';
 
 export const PROGRAMS = ['etcd', 'etcdctl'];

@@ -2,12 +2,12 @@
  * Scenarios for a real etcd cluster, with the verdict that `paxcheck check m*.log` must give for
  * each. The healthy cluster logs JSON and the faulty one text.
  */
+
 import assert from 'node:assert/strict';
 import { checkOneTrace } from './check.js';
 import { EtcdCluster, PACKAGES, PROGRAMS } from './etcd-cluster.js';
 import { ensureInstalled } from './install.js';
-import type { System } from './system.js';
-import { SystemUnavailable } from './system.js';
+import { type System, SystemUnavailable } from './system.js';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const JSON_LOGS_AND_SNAPSHOTS = ['--logger=zap', '--log-outputs=stderr', '--snapshot-count=5'];

@@ -1,4 +1,5 @@
 /** Installs Debian packages for the tests of real systems, without starting or enabling a service. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -7,6 +7,7 @@
  * --cassandra-version X    a version of Maven's `cassandra-all`
  * --paxos-variant v1|v2    Cassandra's `paxos_variant`
  */
+
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,8 +19,7 @@ import { CEPH } from './ceph.js';
 import { ETCD } from './etcd.js';
 import { killAll } from './processes.js';
 import { SANLOCK } from './sanlock.js';
-import type { Scenario, System } from './system.js';
-import { SystemUnavailable } from './system.js';
+import { type Scenario, type System, SystemUnavailable } from './system.js';
 
 const USAGE_ERROR = 64;
 const CHECKED_FILE = /\.(log|csv|txt|edn)$/;

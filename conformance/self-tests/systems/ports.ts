@@ -1,4 +1,5 @@
 /** Chooses ports for servers on loopback addresses. */
+
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { SystemUnavailable } from './system.js';

@@ -1,10 +1,10 @@
 /** Three sanlock daemons that share one lease file, without a watchdog or syslog. */
+
 import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Output } from './processes.js';
-import { isRunning, run, start, TIMEOUT_MS } from './processes.js';
+import { type Output, isRunning, run, start, TIMEOUT_MS } from './processes.js';
 import { SystemUnavailable } from './system.js';
 
 export const HOSTS = [1, 2, 3] as const;

@@ -1,12 +1,12 @@
 /** Scenarios for real sanlock daemons, with the verdict that `paxcheck check` must give for each. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { check } from './check.js';
 import { ensureInstalled } from './install.js';
-import type { Host } from './sanlock-cluster.js';
-import { HOSTS, SanlockCluster } from './sanlock-cluster.js';
+import { type Host, HOSTS, SanlockCluster } from './sanlock-cluster.js';
 import type { System } from './system.js';
 
 export const SANLOCK: System = {

@@ -1,4 +1,5 @@
 /** Runs the programs in adapters/ that simulate a cluster of a real whole-log implementation. */
+
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { builtInMap } from '../../../src/map/built-in-maps.js';

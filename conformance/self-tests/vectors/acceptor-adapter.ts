@@ -1,4 +1,5 @@
 /** Translates between the test vectors and an acceptor written for `paxcheck drive --module`. */
+
 import type {
   LocalAcceptor,
   NodeModule,

@@ -1,8 +1,8 @@
 /** Measures the shipped acceptor vectors against every faulty and correct acceptor in the project. */
+
 import { describe, expect, test } from 'vitest';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
-import { acceptorEntries } from '../mutation-score/mutation-score.js';
 import { groupCommit } from '../../subjects/group-commit.js';
 import {
   CORRECT_LOG_BEHAVIOURS,
@@ -14,9 +14,10 @@ import { mutantModule } from '../../subjects/mutant.js';
 import { shortJournal } from '../../subjects/occasional.js';
 import { PERMANENT_REFUSALS, TEMPORARY_REFUSALS, refusing } from '../../subjects/refusing.js';
 import * as blogPostAcceptor from '../../subjects/seed.js';
+import type { Failure, VectorFile } from '../../vectors/typescript/runner.js';
+import { acceptorEntries } from '../mutation-score/mutation-score.js';
 import { runModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
-import type { Failure, VectorFile } from '../../vectors/typescript/runner.js';
 
 type Subject = { readonly id: string; readonly module: () => AcceptorModule };
 

@@ -1,11 +1,16 @@
 /** Checks the shipped acceptor vectors as plain JSON, without the code that generates them. */
+
 import { describe, expect, test } from 'vitest';
 import { stateCover } from '../../../src/vectors/cases/acceptor-exploration.js';
 import * as blogPostAcceptor from '../../subjects/seed.js';
+import {
+  type Adapter,
+  type Message,
+  type VectorFile,
+  run,
+} from '../../vectors/typescript/runner.js';
 import { runModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
-import type { Adapter, Message, VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 /** An input, or the message that it delivers. */
 interface Event {

@@ -1,8 +1,9 @@
 /** Presents an acceptor behind a `drive` adapter process as a module, so that vectors can run on it. */
-import { AdapterProcess } from '../../../src/drive/adapter/driver.js';
+
 import type { CommandBody } from '../../../src/drive/adapter/connection.js';
-import { createTemporaryDisks } from '../../../src/drive/adapter/temp-folder.js';
+import { AdapterProcess } from '../../../src/drive/adapter/driver.js';
 import type { AcceptorModule, Released } from '../../../src/drive/adapter/module/module.js';
+import { createTemporaryDisks } from '../../../src/drive/adapter/temp-folder.js';
 
 /** Starts the adapter, calls `use`, and stops the adapter. Only one acceptor exists at a time. */
 export async function withAdapterProcess<T>(

@@ -1,4 +1,5 @@
 /** A node that is leader and acceptor in one. Its design and its one optional fault are settings. */
+
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 
 export interface Design {

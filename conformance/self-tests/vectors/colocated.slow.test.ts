@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { VECTOR_FILE_IDS } from '../../../src/vectors/vectors.js';
-import type { Design, Fault } from './colocated-node.js';
-import { colocatedAdapter } from './colocated-node.js';
+import { run } from '../../vectors/typescript/runner.js';
+import { type Design, type Fault, colocatedAdapter } from './colocated-node.js';
 import { countingTicks } from './pacing.js';
 import { historyChecker } from './possible-history.js';
 import { loadShipped } from './shipped-files.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 const ABILITIES = ['restart', 'retry', 'trim', 'wide-ballots', 'any-strings'];
 const FILES = VECTOR_FILE_IDS.filter((id) => id.startsWith('colocated/')).map(loadShipped);

@@ -2,6 +2,7 @@
  * Compares the runner and its table with the trace checker. A randomly faulty implementation runs a
  * case, and both must find its first safety violation at the same input, or find none.
  */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { acceptorRole } from '../../../src/vectors/table/acceptor-role.js';
@@ -10,13 +11,12 @@ import { leaderRole } from '../../../src/vectors/table/leader-role.js';
 import { learnerRole } from '../../../src/vectors/table/learner-role.js';
 import { serializeVectorFile } from '../../../src/vectors/table/serialize.js';
 import { VECTOR_FILE_IDS } from '../../../src/vectors/vectors.js';
+import { type VectorFile, run } from '../../vectors/typescript/runner.js';
 import { firstViolationIn } from './differential/checker-oracle.js';
 import { FaultyNode } from './differential/faulty-node.js';
 import { JoinedNode } from './differential/joined-node.js';
 import { acceptorCases, leaderCases, learnerCases } from './differential/random-cases.js';
 import { loadShipped } from './shipped-files.js';
-import type { VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 const IS_SLOW = Boolean(process.env.PAXCHECK_SLOW);
 const RANDOM_RUNS = IS_SLOW ? 250 : 20;

@@ -1,4 +1,5 @@
 /** Regenerates the vector files, and observes the model's guards while their tables are built. */
+
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
 import type { Guard } from '../../../model/guard.js';

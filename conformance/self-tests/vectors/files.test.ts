@@ -1,10 +1,11 @@
 /** Tests the shipped folder, traces/vectors. files.slow.test.ts regenerates the vector files. */
+
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import schema from '../../../spec/schema/vectors.schema.json' with { type: 'json' };
-import { discoverSources } from '../../../src/inputs/discovery.js';
 import { companionTexts } from '../../../src/cli/vectors.js';
+import { discoverSources } from '../../../src/inputs/discovery.js';
 import { VECTOR_FILE_IDS } from '../../../src/vectors/vectors.js';
 import { loadShipped, shippedVectorPath } from './shipped-files.js';
 

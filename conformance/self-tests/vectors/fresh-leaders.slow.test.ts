@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { driveLeader } from '../../../src/drive.js';
+import { type Adapter, type Failure, type Message, run } from '../../vectors/typescript/runner.js';
 import { FRESH_LEADERS } from './fresh-leaders/fresh-leaders.js';
 import { loadLeaderFiles } from './leader-files.js';
 import { logLeaderModule } from './log-leader-designs.js';
 import { abilitiesOf, runModule, startModule } from './module-adapter.js';
-import type { Adapter, Failure, Message } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 const FILES_BY_PREFIX: Record<string, ReturnType<typeof loadLeaderFiles>> = {
   leader: loadLeaderFiles('leader'),

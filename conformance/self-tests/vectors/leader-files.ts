@@ -1,7 +1,7 @@
 /** Loads the shipped leader files. */
+
 import { fileURLToPath } from 'node:url';
-import type { VectorFile } from '../../vectors/typescript/runner.js';
-import { load } from '../../vectors/typescript/runner.js';
+import { type VectorFile, load } from '../../vectors/typescript/runner.js';
 
 export const loadLeaderFiles = (prefix: 'leader' | 'multi-leader'): VectorFile[] =>
   [3, 4, 5, ...(prefix === 'leader' ? [] : ['progress'])].map((suffix) =>

@@ -1,13 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { LeaderModule } from '../../../src/drive.js';
 import { driveRoleModule } from '../../../src/drive/drive.js';
+import {
+  type Adapter,
+  type Message,
+  type Summary,
+  type VectorFile,
+  run,
+} from '../../vectors/typescript/runner.js';
 import { loadLeaderFiles } from './leader-files.js';
-import type { Bug, Design } from './log-leader-designs.js';
-import { BUGS, logLeaderModule } from './log-leader-designs.js';
+import { type Bug, type Design, BUGS, logLeaderModule } from './log-leader-designs.js';
 import { startModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
-import type { Adapter, Message, Summary, VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 const [THREE_ACCEPTORS, ...LARGER_CLUSTERS] = loadLeaderFiles('multi-leader') as [VectorFile];
 const LONG_LOGS = loadShipped('multi-leader-long');

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../../../src/testing/sample.js';
+import { type Adapter, type Message, run } from '../../vectors/typescript/runner.js';
 import { loadShipped } from './shipped-files.js';
-import type { Adapter, Message } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 /** When a leader acts. All of these leaders are safe. */
 interface Timing {

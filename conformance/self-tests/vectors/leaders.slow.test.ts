@@ -5,15 +5,18 @@ import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
 import { modelLeader } from '../../subjects/model-leader.js';
 import { UNSAFE_STATEFUL_LEADERS } from '../../subjects/remembering.js';
 import { ROLE_VARIANTS, detectableMutantIds, mutantLeader } from '../../subjects/roles.js';
-import { loadShipped } from './shipped-files.js';
-import { loadLeaderFiles } from './leader-files.js';
+import {
+  type Adapter,
+  type Message,
+  type VectorFile,
+  run,
+} from '../../vectors/typescript/runner.js';
 import { FRESH_LEADERS } from './fresh-leaders/fresh-leaders.js';
-import { abilitiesOf, runModule, startModule } from './module-adapter.js';
+import { loadLeaderFiles } from './leader-files.js';
 import { BUGS, logLeaderModule } from './log-leader-designs.js';
-import type { Pacing } from './pacing.js';
-import { PACINGS } from './pacing.js';
-import type { Adapter, Message, VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
+import { abilitiesOf, runModule, startModule } from './module-adapter.js';
+import { type Pacing, PACINGS } from './pacing.js';
+import { loadShipped } from './shipped-files.js';
 
 type Subject = readonly [id: string, module: () => NodeModule, files: readonly VectorFile[]];
 

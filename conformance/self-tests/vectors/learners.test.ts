@@ -6,10 +6,9 @@ import { UNSAFE_LEARNER_VARIANTS } from '../../subjects/learner-habits.js';
 import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
 import { modelLearner } from '../../subjects/model-learner.js';
 import { ROLE_VARIANTS, detectableMutantIds, mutantLearner } from '../../subjects/roles.js';
+import { type Adapter, type Message, type Summary, run } from '../../vectors/typescript/runner.js';
 import { runModule, startModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
-import type { Adapter, Message, Summary } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
 
 const SIZES = process.env.PAXCHECK_SLOW ? [3, 4, 5] : [3];
 

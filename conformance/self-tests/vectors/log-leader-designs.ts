@@ -2,9 +2,17 @@
  * One Multi-Paxos leader with switches for common designs and for bugs that need several terms or a
  * long log. The vectors must pass every design, and find each bug in every design that it fits.
  */
+
 import type { LeaderModule } from '../../../src/drive.js';
-import type { Accepted, Host, Nack, Promised } from './fresh-leaders/host.js';
-import { Leader, highestVote, toModule } from './fresh-leaders/host.js';
+import {
+  type Accepted,
+  type Host,
+  type Nack,
+  type Promised,
+  Leader,
+  highestVote,
+  toModule,
+} from './fresh-leaders/host.js';
 import { NOOP } from './fresh-leaders/pipeline.js';
 
 export interface Design {

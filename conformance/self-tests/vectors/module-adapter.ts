@@ -1,4 +1,5 @@
 /** Runs test vectors against a module written for `paxcheck drive --module`. */
+
 import type {
   Announced,
   LocalLeader,
@@ -7,8 +8,13 @@ import type {
 } from '../../../src/drive/adapter/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import type { Ability } from '../../../src/vectors/table/format.js';
-import type { Adapter, Message, Summary, VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
+import {
+  type Adapter,
+  type Message,
+  type Summary,
+  type VectorFile,
+  run,
+} from '../../vectors/typescript/runner.js';
 import { startAcceptor } from './acceptor-adapter.js';
 
 const listOf = (output: Announced): Message[] =>

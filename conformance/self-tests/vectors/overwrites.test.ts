@@ -1,15 +1,13 @@
 /** Faults that show only if records of unequal length replace each other before a restart. */
+
 import { describe, expect, test } from 'vitest';
 import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
 import { driveModule, learnModule } from '../../../src/drive/drive.js';
 import { driveRoleModule } from '../../../src/drive/leader-learner/drive.js';
 import { sampleOf } from '../../../src/testing/sample.js';
-import type { StorageFault } from '../../subjects/overwriting.js';
-import { overwritingRoles } from '../../subjects/overwriting.js';
-import type { VectorFile } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
-import type { Fault } from './colocated-node.js';
-import { colocatedAdapter } from './colocated-node.js';
+import { type StorageFault, overwritingRoles } from '../../subjects/overwriting.js';
+import { type VectorFile, run } from '../../vectors/typescript/runner.js';
+import { type Fault, colocatedAdapter } from './colocated-node.js';
 import { runModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
 

@@ -1,16 +1,15 @@
 /** Tests three textbook bugs in slow leaders. The slow tests pace every faulty leader of ours. */
+
 import { describe, expect, it } from 'vitest';
 import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
 import { driveRoleModule } from '../../../src/drive/drive.js';
 import { sampleOf } from '../../../src/testing/sample.js';
 import { modelLeader } from '../../subjects/model-leader.js';
-import type { Adapter, Message } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
-import type { Fault } from './colocated-node.js';
-import { colocatedAdapter } from './colocated-node.js';
+import { type Adapter, type Message, run } from '../../vectors/typescript/runner.js';
+import { type Fault, colocatedAdapter } from './colocated-node.js';
 import { startModule } from './module-adapter.js';
-import type { Pacing } from './pacing.js';
 import {
+  type Pacing,
   PACINGS,
   countingTicks,
   droppingRequests,

@@ -1,4 +1,5 @@
 /** Gives any leader the pace of a production one, and leaves its decisions as they are. */
+
 import type { Announced, NodeModule } from '../../../src/drive/adapter/module/module.js';
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';

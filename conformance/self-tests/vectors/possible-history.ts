@@ -3,6 +3,7 @@
  * outputs that the case waits for. It reads the file's JSON and shares no code with the generator.
  * A colocated node's own acceptor helps the rivals only with the promises that the case waits for.
  */
+
 import { allows } from '../../../model/guard.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { majorities, membersOf } from '../../../model/quorum.js';

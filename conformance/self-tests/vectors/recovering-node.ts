@@ -2,6 +2,7 @@
  * A family of correct Multi-Paxos leaders and colocated nodes that differ in how they get over a
  * setback, with switches for bugs that show only after one. No progress group may fail a design.
  */
+
 import { combinationsOf } from '../../../model/util/lists.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 

@@ -1,10 +1,9 @@
 /** Tests the groups that need an implementation to work a second time. */
+
 import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../../../src/testing/sample.js';
-import type { Adapter, Message } from '../../vectors/typescript/runner.js';
-import { run } from '../../vectors/typescript/runner.js';
-import type { Bug, Design } from './recovering-node.js';
-import { DESIGNS, recoveringAdapter } from './recovering-node.js';
+import { type Adapter, type Message, run } from '../../vectors/typescript/runner.js';
+import { type Bug, type Design, DESIGNS, recoveringAdapter } from './recovering-node.js';
 import { loadShipped } from './shipped-files.js';
 
 const LEADER_FILES = ['multi-leader-3', 'multi-leader-progress'].map(loadShipped);

@@ -1,7 +1,7 @@
 /** Reads the vector files in traces/vectors. */
+
 import { fileURLToPath } from 'node:url';
-import type { VectorFile } from '../../vectors/typescript/runner.js';
-import { load } from '../../vectors/typescript/runner.js';
+import { type VectorFile, load } from '../../vectors/typescript/runner.js';
 
 export const shippedVectorPath = (path: string): string =>
   fileURLToPath(new URL(`../../../traces/vectors/${path}`, import.meta.url));

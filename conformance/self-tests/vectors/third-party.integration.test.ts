@@ -1,11 +1,12 @@
 /** Replays the acceptor vectors against third-party packages, through their `drive` adapters. */
+
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import type { Summary } from '../../vectors/typescript/runner.js';
 import { withAdapterProcess } from './adapter-process.js';
 import { runModule } from './module-adapter.js';
 import { loadShipped } from './shipped-files.js';
-import type { Summary } from '../../vectors/typescript/runner.js';
 
 const adapterPath = (file: string): string =>
   fileURLToPath(new URL(`../../adapters/${file}`, import.meta.url));

@@ -1,4 +1,5 @@
 // What Windows does differently, tried with the installed package in the tutorial's project.
+
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,6 +2,7 @@
 // cases.mjs with that package. Arguments name a command to run in the checkout instead:
 //
 //   node conformance/self-tests/windows/main.mjs npm test
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';

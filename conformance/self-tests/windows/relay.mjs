@@ -1,5 +1,6 @@
 // Runs the line in $COMMAND_LINE with cmd.exe. Under wine, Node's streams cannot use Unix pipes, so
 // the command gets Windows pipes, and their output is copied to this process's file.
+
 import { spawn } from 'node:child_process';
 import { writeSync } from 'node:fs';
 

@@ -1,4 +1,5 @@
 // Installs Windows builds of Node and Python, and runs commands with them under wine.
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';

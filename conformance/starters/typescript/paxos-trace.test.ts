@@ -3,8 +3,7 @@
  * your own implementation.
  */
 import { test } from 'vitest';
-import { check, paxosTrace, traceFolder } from './paxos-trace.js';
-import type { Log } from './paxos-trace.js';
+import { check, paxosTrace, traceFolder, type Log } from './paxos-trace.js';
 
 const MAJORITY = 2;
 

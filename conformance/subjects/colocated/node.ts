@@ -2,6 +2,7 @@
  * A node that is leader and acceptor in one, for single-decree Paxos and Multi-Paxos. Its options
  * select one of the correct designs, and at most one bug.
  */
+
 import type { LocalLeader, NodeModule } from '../../../src/drive/adapter/module/module.js';
 import type {
   DriveCaps,

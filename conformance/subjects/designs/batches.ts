@@ -1,8 +1,8 @@
 /** Multi-Paxos with a stable leader, batches, retries and optional leases. */
+
 import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
-import type { MessageOf, Replica } from './host.js';
-import { Host, PAXOS_EVENTS } from './host.js';
+import { type MessageOf, type Replica, Host, PAXOS_EVENTS } from './host.js';
 
 interface Options {
   /** The leader logs only the id of a retry, because every replica will skip it. */

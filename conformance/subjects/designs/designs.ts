@@ -2,6 +2,7 @@
  * Cluster nodes in realistic designs, correct or with one planted bug. This folder imports only
  * types from src, so that any build of paxcheck can drive the same nodes.
  */
+
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { batches } from './batches.js';
 import { instances } from './instances.js';

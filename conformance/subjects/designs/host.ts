@@ -1,4 +1,5 @@
 /** Gives a replica a network, timers, a clock, random numbers and a disk that needs syncing. */
+
 import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
 import type { Effects, LocalNode, LocalNodeInit } from '../../../src/drive/adapter/module/node.js';
 import type { NodeEvent, NodeSync, NodeTimer, SentMessage } from '../../../src/trace/wire/wire.js';

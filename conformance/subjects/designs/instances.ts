@@ -1,7 +1,7 @@
 /** A replicated log with one Paxos instance per slot and no stable leader, and Mencius on top. */
+
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
-import type { MessageOf, Replica } from './host.js';
-import { Host, PAXOS_EVENTS } from './host.js';
+import { type MessageOf, type Replica, Host, PAXOS_EVENTS } from './host.js';
 
 interface Options {
   /** Each slot has an owner, which skips phase 1. Others can only revoke the slot with a no-op. */

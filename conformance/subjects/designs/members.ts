@@ -1,8 +1,8 @@
 /** Multi-Paxos with snapshots, whose members change through entries of the replicated log. */
+
 import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
-import type { MessageOf, Replica } from './host.js';
-import { Host, PAXOS_EVENTS } from './host.js';
+import { type MessageOf, type Replica, Host, PAXOS_EVENTS } from './host.js';
 
 interface Options {
   /** A change takes effect after this many slots, so a leader may have as many in flight. */

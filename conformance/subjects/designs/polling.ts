@@ -3,6 +3,7 @@
  * slots. Each node polls its peers for the decisions that it lacks, and so learns without voting.
  * A poll also commits the earlier votes in its sender's ballot.
  */
+
 import type {
   Effects,
   LocalNode,

@@ -3,14 +3,14 @@
  * and sessions. It does without `Host`, because each step is saved atomically and a node's
  * messages to itself cross the network.
  */
+
 import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
 import type {
   LocalNode,
   LocalNodeInit,
   NodeModule,
 } from '../../../src/drive/adapter/module/node.js';
-import type { MessageOf, Output } from './host.js';
-import { PAXOS_EVENTS } from './host.js';
+import { type MessageOf, type Output, PAXOS_EVENTS } from './host.js';
 
 export const SCOUTS_SAFETY_BUGS = [
   'promise-not-saved',

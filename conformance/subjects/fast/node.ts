@@ -3,12 +3,19 @@
  * values go to all acceptors. A leader that sees no earlier vote opens a fast ballot, and after a
  * collision it proposes a value itself.
  */
-import type { InitCommand } from '../../../src/trace/wire/wire.js';
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
-import type { NodeVote, CommonMessage, SingleDecreeDisk } from '../nodes/single-decree.js';
-import { SingleDecreeNode } from '../nodes/single-decree.js';
+import type { InitCommand } from '../../../src/trace/wire/wire.js';
+import {
+  type NodeVote,
+  type CommonMessage,
+  type SingleDecreeDisk,
+  SingleDecreeNode,
+} from '../nodes/single-decree.js';
 
 interface FastVote extends NodeVote {
   /** True if the vote was cast in a fast ballot. */

@@ -1,4 +1,5 @@
 /** Correct and faulty Fast Paxos leaders and learners, written independently of the model. */
+
 import type { Announced, NodeModule } from '../../../src/drive/adapter/module/module.js';
 import type { DriveVote } from '../../../src/trace/wire/wire.js';
 

@@ -1,6 +1,13 @@
 /** A server's acceptor. All of its state is on disk, so the object outlives a crash. */
-import type { Batch, Environment, Snapshot, Vote } from './messages.js';
-import { batchFields, voteFields } from './messages.js';
+
+import {
+  type Batch,
+  type Environment,
+  type Snapshot,
+  type Vote,
+  batchFields,
+  voteFields,
+} from './messages.js';
 
 export class Acceptor {
   promised = 0;

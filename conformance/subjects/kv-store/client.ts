@@ -1,6 +1,12 @@
 /** A client: it has one request at a time, and sends it to all servers until one answers. */
-import type { Command, Environment, Message } from './messages.js';
-import { commandText, requestId } from './messages.js';
+
+import {
+  type Command,
+  type Environment,
+  type Message,
+  commandText,
+  requestId,
+} from './messages.js';
 
 const ACTIONS = ['get', 'put', 'append'] as const;
 const KEYS = ['x', 'y'];

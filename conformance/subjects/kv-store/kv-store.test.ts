@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../../src/index.js';
-import { checkAll, describeCheck, readTraces } from '../../../src/index.js';
+import { type CheckResult, checkAll, describeCheck, readTraces } from '../../../src/index.js';
 import type { Bug } from './messages.js';
-import type { StoreEvent } from './simulation.js';
-import { runStore, storeTrace } from './simulation.js';
+import { type StoreEvent, runStore, storeTrace } from './simulation.js';
 
 const SEEDS = Array.from({ length: process.env.PAXCHECK_SLOW ? 20 : 3 }, (_, index) => index + 1);
 /** Diagnosing an unsafe run takes longer. */

@@ -1,6 +1,15 @@
 /** The leader of one ballot: it runs phase 1 once, then proposes batches of the queued requests. */
-import type { Batch, Command, Environment, Message, Vote } from './messages.js';
-import { batchFields, commandText, requestId } from './messages.js';
+
+import {
+  type Batch,
+  type Command,
+  type Environment,
+  type Message,
+  type Vote,
+  batchFields,
+  commandText,
+  requestId,
+} from './messages.js';
 import type { Replica } from './replica.js';
 
 /** A local read. It may be answered once the leader's next slot is chosen and applied. */

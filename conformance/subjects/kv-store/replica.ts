@@ -1,7 +1,15 @@
 /** A server's replica: it executes the decided batches in slot order, and each request once. */
+
 import type { Acceptor } from './acceptor.js';
-import type { Answer, Batch, Command, Environment, Snapshot } from './messages.js';
-import { batchFields, requestId } from './messages.js';
+import {
+  type Answer,
+  type Batch,
+  type Command,
+  type Environment,
+  type Snapshot,
+  batchFields,
+  requestId,
+} from './messages.js';
 
 export class Replica {
   /** The last slot that the state reflects. */

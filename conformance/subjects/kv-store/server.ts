@@ -1,4 +1,5 @@
 /** A server: it passes messages to its three roles, and starts a ballot if the leader is silent. */
+
 import { Acceptor } from './acceptor.js';
 import { Leader } from './leader.js';
 import type { Environment, Message } from './messages.js';

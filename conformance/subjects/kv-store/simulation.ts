@@ -2,6 +2,7 @@
  * Runs a key-value store on Multi-Paxos, as a course lab would ask for it, and returns its trace.
  * The seeded network loses, duplicates and reorders messages, and servers crash or are cut off.
  */
+
 import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import { Client } from './client.js';
 import type { Bug, Environment, Message, Settings } from './messages.js';

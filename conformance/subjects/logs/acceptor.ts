@@ -2,6 +2,7 @@
  * Multi-Paxos acceptors that compact their log, install snapshots and report decisions. Some
  * variants are correct, and the others have bugs that a test with only two slots does not reveal.
  */
+
 import type { AcceptorModule, LocalAcceptor } from '../../../src/drive/adapter/module/module.js';
 import type {
   DriveDecision,

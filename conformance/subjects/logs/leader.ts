@@ -2,15 +2,18 @@
  * A Multi-Paxos leader built on the proposal rules of the model, or of one of its mutants. It runs
  * phase 1 once for all slots and then proposes slot by slot.
  */
-import type { History } from '../../../model/history.js';
-import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
-import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { referenceLeader, reportedVotes } from '../../../model/leader.js';
+
 import { allows } from '../../../model/guard.js';
+import { type History, EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import {
+  type Leader,
+  type ProposalContext,
+  referenceLeader,
+  reportedVotes,
+} from '../../../model/leader.js';
 import { referenceLearner } from '../../../model/learner.js';
 import type { LogMutant } from '../../../model/mutants/log-mutants.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { majorities } from '../../../model/quorum.js';
+import { type Quorums, majorities } from '../../../model/quorum.js';
 import { inSlot, slotOf, slotsOf } from '../../../model/slots.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
 import type {

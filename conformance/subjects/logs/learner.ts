@@ -2,10 +2,9 @@
  * Correct and faulty Multi-Paxos learners, which derive decisions from all votes that they have
  * received.
  */
-import type { History } from '../../../model/history.js';
-import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
-import type { Learner } from '../../../model/learner.js';
-import { referenceLearner } from '../../../model/learner.js';
+
+import { type History, EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import { type Learner, referenceLearner } from '../../../model/learner.js';
 import { majorities } from '../../../model/quorum.js';
 import { valuesInSlot } from '../../../model/slots.js';
 import type { Value, Vote } from '../../../model/types.js';

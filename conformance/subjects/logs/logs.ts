@@ -1,13 +1,13 @@
 /** The list of correct and faulty Multi-Paxos leaders and learners. */
+
+import type { ProposalContext } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
 import { logMutantNamed } from '../../../model/mutants/log-mutants.js';
-import type { ProposalContext } from '../../../model/leader.js';
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { PromiseMessage } from '../../../model/types.js';
 import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
 import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';
-import type { PromiseInterpreter } from './leader.js';
-import { logLeader } from './leader.js';
+import { type PromiseInterpreter, logLeader } from './leader.js';
 import { logLearner, slotMixingLearner, offByOneSlotLearner } from './learner.js';
 import { SLOT_LAYOUT } from './slot-encoding.js';
 

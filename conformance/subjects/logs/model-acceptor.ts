@@ -1,4 +1,5 @@
 /** Multi-Paxos acceptors made from the model's mutants, or from single-decree acceptors. */
+
 import type { LogMutant } from '../../../model/mutants/log-mutants.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Reply, Vote } from '../../../model/types.js';

@@ -2,6 +2,7 @@
  * Translates the slots and values of Multi-Paxos messages into the model's numbering
  * (model/slots.ts).
  */
+
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Reply, Slots, Value } from '../../../model/types.js';
 import { UNEQUAL_WORDS } from '../../../src/drive/acceptor/alternative-namings.js';

@@ -2,14 +2,15 @@
  * The base class of test nodes that combine leader, acceptor and learner. A node handles one input
  * at a time, and saves its state before it emits the resulting messages and trace events.
  */
+
+import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { Effects, LocalNode } from '../../../src/drive/adapter/module/node.js';
 import type {
   InitCommand,
   NodeEvent,
   NodeTimer,
   SentMessage,
 } from '../../../src/trace/wire/wire.js';
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import type { Effects, LocalNode } from '../../../src/drive/adapter/module/node.js';
 
 export abstract class BaseNode<Message, Disk extends object> implements LocalNode {
   private effects: { out: SentMessage[]; events: NodeEvent[]; timers: NodeTimer[] } = {

@@ -1,6 +1,9 @@
 /** Gives a test node a disk that holds its writes in a buffer until a timer syncs them. */
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, LocalNode, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import type { NodeEvent, SentMessage } from '../../../src/trace/wire/wire.js';
 

@@ -2,8 +2,11 @@
  * A Paxos node whose leader is written as blocking calls, each with a timeout. It runs both phases
  * for each slot, and reports only its decisions.
  */
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import { BaseNode } from './base.js';

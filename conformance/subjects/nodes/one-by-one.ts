@@ -1,4 +1,5 @@
 /** Makes a test node call its peers one by one, as blocking code does. That adds no bug. */
+
 import type { Effects, LocalNode, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import type { NodeEvent, NodeTimer, SentMessage } from '../../../src/trace/wire/wire.js';
 

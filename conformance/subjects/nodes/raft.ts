@@ -3,11 +3,14 @@
  * profile `multi` it reports only its decisions, so a bug shows only when two nodes commit different
  * entries in one slot. Under `whole-log` it also reports elections and replication.
  */
-import type { InitCommand, NodeEvent } from '../../../src/trace/wire/wire.js';
+
 import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../../src/drive/adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
+import type { InitCommand, NodeEvent } from '../../../src/trace/wire/wire.js';
 import { BaseNode } from './base.js';
 
 /** A description of each selectable bug. `right` selects the correct node. */

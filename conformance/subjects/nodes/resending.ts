@@ -1,4 +1,5 @@
 /** Makes any test node resend its latest prepare or accept, and log each copy. */
+
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 
 const RESEND_TIMER = { id: 'resend', after: 15 };

@@ -2,6 +2,7 @@
  * Single-decree Paxos whose leader stores its ballot, and prepares it again after a restart. That is
  * correct as long as it also stores its proposal.
  */
+
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 
 interface Vote {

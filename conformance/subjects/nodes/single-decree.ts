@@ -2,8 +2,9 @@
  * Base classes for test nodes whose acceptor stores a single vote, as in single-decree Paxos and
  * replicated registers.
  */
-import type { InitCommand } from '../../../src/trace/wire/wire.js';
+
 import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import { BaseNode } from './base.js';
 
 export interface NodeVote {

@@ -1,14 +1,16 @@
 /** Test helpers: a cluster harness, and nodes that misread messages or report less. */
+
+import {
+  type Effects,
+  type NodeModule,
+  LocalClusterConnection,
+} from '../../../src/drive/adapter/module/node.js';
+import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
+import { type HarnessModes, ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
-import type { HarnessModes } from '../../../src/drive/cluster/harness.js';
-import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
-import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
-import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
 import type { DriveClusterOptions } from '../../../src/drive/cluster/search/drive.js';
 import { nodeIds } from '../../../src/schedule/schedule.js';
-import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
-import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
-import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
 import { nodeModule } from '../node.js';
 
 export const createHarnessOf = async (

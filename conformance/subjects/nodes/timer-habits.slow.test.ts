@@ -1,4 +1,5 @@
 // `npm run compare -- --only timers` scores how soon bugs are found behind these timers.
+
 import { describe, expect, test } from 'vitest';
 import { driveClusterModule } from '../../../src/drive/drive.js';
 import { logModule } from '../log-node.js';

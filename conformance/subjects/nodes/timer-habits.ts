@@ -1,4 +1,5 @@
 /** Gives any test node the timers of production code. Each habit keeps the node's bugs, and adds none. */
+
 import type {
   Effects,
   LocalNode,

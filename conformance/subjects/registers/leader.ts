@@ -2,13 +2,13 @@
  * Correct and faulty leaders of a replicated register. A correct leader computes the register's
  * next value from the value of the highest reported vote.
  */
-import { applyRegisterRequest } from '../../../src/trace/client-request.js';
-import type { ClientRequest } from '../../../src/trace/client-request.js';
+
 import type {
   Announced,
   LocalLeader,
   NodeModule,
 } from '../../../src/drive/adapter/module/module.js';
+import { applyRegisterRequest, type ClientRequest } from '../../../src/trace/client-request.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 
 interface Vote {

@@ -3,16 +3,23 @@
  * known bug (spec/registers.md). It can be imported as a module or run as an adapter, such as
  * `registers/node.ts --as reads-dirty`.
  */
+
 import { parseArgs } from 'node:util';
+import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
+import {
+  type StateStore,
+  createMemoryStore,
+} from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
+import { isEntryScript, serveNodes } from '../../../src/drive/adapter/module/serve.js';
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import { fileStore } from '../file-store.js';
-import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
-import type { ClientOperation } from '../../../src/drive/adapter/module/in-process.js';
-import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
-import type { NodeVote, Phase1Message, SingleDecreeDisk } from '../nodes/single-decree.js';
-import { OneVoteNode } from '../nodes/single-decree.js';
-import { isEntryScript, serveNodes } from '../../../src/drive/adapter/module/serve.js';
+import {
+  type NodeVote,
+  type Phase1Message,
+  type SingleDecreeDisk,
+  OneVoteNode,
+} from '../nodes/single-decree.js';
 
 type Message =
   | Phase1Message<NodeVote>

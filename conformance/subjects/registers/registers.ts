@@ -2,9 +2,10 @@
  * The list of correct and faulty register implementations. Acceptors are defined here, leaders in
  * leader.ts and complete nodes in node.ts.
  */
+
 import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
-import { mutantModule } from '../mutant.js';
 import { ACCEPTOR_VARIANTS } from '../legitimate.js';
+import { mutantModule } from '../mutant.js';
 import type { RegisterLeaderBug } from './leader.js';
 import type { RegisterBug, RegisterVariantId } from './node.js';
 

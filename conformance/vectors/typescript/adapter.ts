@@ -1,6 +1,14 @@
 /** Translates between the vectors and example.ts. Edit this file to test your own code instead. */
-import { Acceptor, ColocatedNode, Disk, Leader, Learner } from './example.js';
-import type { Ballot, Packet, Vote } from './example.js';
+import {
+  Acceptor,
+  ColocatedNode,
+  Disk,
+  Leader,
+  Learner,
+  type Ballot,
+  type Packet,
+  type Vote,
+} from './example.js';
 import type { Adapter, Message } from './runner.js';
 
 /**

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
-import { describeSkips, firstOfEachRule, load, run } from './runner.js';
-import type { Adapter, Message } from './runner.js';
+import { describeSkips, firstOfEachRule, load, run, type Adapter, type Message } from './runner.js';
 
 type ScriptEntry = { input: Message; occurrence: number; outputs: Message[] };
 type Run = {

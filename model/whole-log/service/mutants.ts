@@ -1,4 +1,5 @@
 /** Mutants of the models of snapshots and reads. Each changes one decision and violates one rule. */
+
 import type { ReadParts } from './reads.js';
 import type { SnapshotParts } from './snapshots.js';
 

@@ -3,14 +3,20 @@
  * once it has committed in its own ballot and a quorum has confirmed that it still leads. One read
  * is pending at a time.
  */
+
 import { allows } from '../../guard.js';
 import { includesQuorum, setOf } from '../../quorum.js';
 import { readIsFresh } from '../../rules/log-rules.js';
 import { replaceAt } from '../../util/lists.js';
-import type { WholeLogRules } from '../cluster.js';
-import { chosenLogIn } from '../cluster.js';
-import type { Feature, PendingRead, WholeServiceState, WholeServiceStep } from './state.js';
-import { coversOnlyChosen, leaderLogOf } from './state.js';
+import { type WholeLogRules, chosenLogIn } from '../cluster.js';
+import {
+  type Feature,
+  type PendingRead,
+  type WholeServiceState,
+  type WholeServiceStep,
+  coversOnlyChosen,
+  leaderLogOf,
+} from './state.js';
 
 /** What a leader knows when it considers answering a read. */
 interface ReadingLeader {

@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
 import type { WholeBounds } from '../cluster.js';
 import { WHOLE_SERVICE_MUTANTS } from './mutants.js';
-import type { FeatureName } from './service.js';
-import { wholeService } from './service.js';
+import { type FeatureName, wholeService } from './service.js';
 import type { WholeServiceState } from './state.js';
 
 it.each<[FeatureName, WholeBounds['stamp'], length: number]>([

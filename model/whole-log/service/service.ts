@@ -1,10 +1,10 @@
 /** The cluster of cluster.ts, extended with snapshots or with reads. */
+
 import { withProvenSymmetry } from '../../properties/proven-symmetry.js';
 import type { Protocol } from '../../protocol.js';
 import { majorities } from '../../quorum.js';
 import { swapWithNext } from '../../util/lists.js';
-import type { WholeBounds } from '../cluster.js';
-import { areLogsConsistent, chosenLogs, wholeCluster } from '../cluster.js';
+import { type WholeBounds, areLogsConsistent, chosenLogs, wholeCluster } from '../cluster.js';
 import type { WholeServiceMutant } from './mutants.js';
 import { reads } from './reads.js';
 import { snapshots } from './snapshots.js';

@@ -3,14 +3,21 @@
  * snapshot at any later time, even after it has voted for further entries. An acceptor may also trim
  * its own decided entries.
  */
+
 import { allows } from '../../guard.js';
 import { snapshotKeepsLog, snapshotsAgree, trimIsChosen } from '../../rules/log-rules.js';
 import { replaceAt } from '../../util/lists.js';
-import type { BallotLog, WholeLogRules } from '../cluster.js';
-import { vote } from '../cluster.js';
+import { type BallotLog, type WholeLogRules, vote } from '../cluster.js';
 import { ballotOfEntry, isLogPrefixOf, logPrefix } from '../whole-log.js';
-import type { Feature, Snapshot, WholeServiceState, WholeServiceStep } from './state.js';
-import { chosenLengthOf, coversOnlyChosen, leaderLogOf } from './state.js';
+import {
+  type Feature,
+  type Snapshot,
+  type WholeServiceState,
+  type WholeServiceStep,
+  chosenLengthOf,
+  coversOnlyChosen,
+  leaderLogOf,
+} from './state.js';
 
 interface Progress {
   /** The number of the node's entries that are chosen in its current ballot or an earlier one. */

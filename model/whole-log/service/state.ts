@@ -1,12 +1,11 @@
 /** The state and actions that the models of snapshots and reads add to the cluster in cluster.ts. */
-import type { ProtocolProperty, ProtocolStep } from '../../protocol.js';
+
 import { allows } from '../../guard.js';
+import type { ProtocolProperty, ProtocolStep } from '../../protocol.js';
 import { snapshotIsChosen } from '../../rules/log-rules.js';
 import type { Ballot } from '../../types.js';
-import type { WholeAction, WholeLogRules, WholeState } from '../cluster.js';
-import { chosenLogs } from '../cluster.js';
-import type { WholeLog } from '../whole-log.js';
-import { commonPrefixLength } from '../whole-log.js';
+import { type WholeAction, type WholeLogRules, type WholeState, chosenLogs } from '../cluster.js';
+import { type WholeLog, commonPrefixLength } from '../whole-log.js';
 
 export interface Snapshot {
   /** The ballot of the leader that took the snapshot, and that sends it. */

@@ -1,13 +1,12 @@
 /** Adds the outcome of the rules on clients to a protocol family's analysis. */
+
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { Resolution } from '../evidence/resolution.js';
-import { resolveFinding } from '../evidence/resolution.js';
+import { type Resolution, resolveFinding } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
 import { isReplyWithoutValue } from '../rules/learner.js';
-import type { Analysis } from '../types/analysis.js';
-import { leadingViolationOf } from '../types/analysis.js';
+import { type Analysis, leadingViolationOf } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { MAX_REPORTED_VIOLATIONS } from '../types/result.js';
 import type { ClientReport } from './client-monitor.js';

@@ -1,4 +1,5 @@
 /** The rules of "Answers to clients" in spec/multi.md, each case with a few events. */
+
 import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check-report.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';

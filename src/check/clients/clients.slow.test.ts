@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { clientEntries } from '../../trace-generator/client-entries.js';
-import type { Trace } from '../../trace/trace.js';
-import { consumeTraces } from '../../trace/trace.js';
+import { type Trace, consumeTraces } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
-import type { CheckResult } from '../pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
+import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import { createCheckingConsumer } from '../read.js';
 import { shrink } from '../shrink.js';
 import { finishAll } from '../testing/harness.js';

@@ -3,6 +3,7 @@
  * has data in their place, which ids, empty lists, other requests' commands and the fields of every
  * entry are not.
  */
+
 import { isObject } from '../../base/objects.js';
 
 /** An entry that shows its command, and the keys that lead to that. */

@@ -2,12 +2,12 @@
  * Checks that a slot holds the request that a replica executes, in a trace without `ops`. Only the
  * request's `propose` event shows that, so the monitor of commands cannot.
  */
+
 import { commandIsChosen } from '../../../model/rules/command-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { RequestTable } from './requests.js';
 import type { SlotContent } from './slot-contents.js';
-import type { ClientViolation } from './violation.js';
-import { createViolation, describeRequest } from './violation.js';
+import { type ClientViolation, createViolation, describeRequest } from './violation.js';
 
 /** Returns a violation if the slot's value is another request's. It is void if batches turn up. */
 export function judgeExecution(

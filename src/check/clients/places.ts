@@ -1,4 +1,5 @@
 /** Tells which chosen slots hold a request, and whether one of unknown content may hold it too. */
+
 import { RecentMap } from './recent-map.js';
 import type { Request, RequestTable } from './requests.js';
 import type { SlotContent } from './slot-contents.js';

@@ -1,4 +1,5 @@
 /** Remembers which value and which requests the latest slots hold. */
+
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { RecentMap } from './recent-map.js';

@@ -1,4 +1,5 @@
 /** Applies the rules on clients to a trace without slots that is held in memory. */
+
 import { includesQuorum, quorumsIn } from '../../../model/quorum.js';
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import type { Trace } from '../../trace/trace.js';

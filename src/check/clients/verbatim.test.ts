@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { traceIn } from '../../testing/stored.nodejs.js';
-import { writeTrace } from '../../trace/write.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { CheckerHeader } from '../checker.js';
-import { createChecker, withHeaderDefaults } from '../checker.js';
+import { writeTrace } from '../../trace/write.js';
+import { type CheckerHeader, createChecker, withHeaderDefaults } from '../checker.js';
 import { Precheck, exceptionsIn } from '../precheck/precheck.js';
 import { shrink } from '../shrink.js';
 import { check } from '../testing/harness.js';

@@ -1,6 +1,6 @@
 /** Builds the findings of the rules on clients. */
-import type { Guard } from '../../../model/guard.js';
-import { blockedBy } from '../../../model/guard.js';
+
+import { type Guard, blockedBy } from '../../../model/guard.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Names } from '../../../model/types.js';
 import { shortenWithDigest } from '../../trace/parse/show.js';

@@ -1,4 +1,5 @@
 /** Tells whether a trace would show a choice or an execution, so that its absence proves something. */
+
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';

@@ -3,17 +3,16 @@
  * it began. A request in a lower slot is only a suspect, because later events may show that it is
  * skipped there, or that the acknowledged request took effect lower still.
  */
+
 import { allows } from '../../../model/guard.js';
 import { writeFollowsReply } from '../../../model/rules/client-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { PassedOverLines } from '../evidence/passed-over.js';
 import type { PassOverReason } from '../evidence/types.js';
-import type { RequestPlaces } from './places.js';
-import { recentRequestsIn } from './places.js';
+import { type RequestPlaces, recentRequestsIn } from './places.js';
 import type { Reply } from './replies.js';
 import type { Request, RequestTable, Start } from './requests.js';
-import type { Outcome } from './violation.js';
-import { MAX_VIOLATIONS, createViolation, describeRequest } from './violation.js';
+import { type Outcome, MAX_VIOLATIONS, createViolation, describeRequest } from './violation.js';
 
 /** A reply that claims its request to be chosen in `slot`. */
 interface Acknowledgement {

@@ -2,6 +2,7 @@
  * Groups interchangeable acceptors, so that a search tries one quorum for each way of drawing
  * members from the groups, instead of every quorum.
  */
+
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 
 const rolesByQuorums = new WeakMap<object, readonly number[]>();

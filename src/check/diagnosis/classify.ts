@@ -3,26 +3,29 @@
  * "unresolved" if the events that it lacks may have happened without being logged, and a definite
  * violation otherwise.
  */
+
 import type { Ballot } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import type { TraceEvent } from '../../trace/wire/wire.js';
 import { votesWithBallot } from '../../trace/wire/promise-votes.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { CausalHorizon } from '../evidence/horizon.js';
-import type { CandidateNode, MissingEvents, Resolution } from '../evidence/resolution.js';
-import { resolveFinding } from '../evidence/resolution.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import type { CheckerContext } from '../rules/context.js';
-import { createCheckerContext } from '../rules/context.js';
+import {
+  type CandidateNode,
+  type MissingEvents,
+  type Resolution,
+  resolveFinding,
+} from '../evidence/resolution.js';
+import { type CompiledTrace, hasInferredReport } from '../rules/compile.js';
+import { type CheckerContext, createCheckerContext } from '../rules/context.js';
+import { ExceptionUses } from '../rules/exception-uses.js';
 import type { Finding } from '../rules/finding.js';
-import type { Prerequisite } from '../rules/prerequisites.js';
+import { compactedBy } from '../rules/forgotten-votes.js';
 import { mayOmitDecisions } from '../rules/leader-knowledge.js';
+import type { Prerequisite } from '../rules/prerequisites.js';
+import type { ShortQuorum } from '../rules/short-quorum.js';
 import { deniersByBallot } from './denied-votes.js';
 import { silentTrimLines } from './silent-trims.js';
-import { hasInferredReport } from '../rules/compile.js';
-import { compactedBy } from '../rules/forgotten-votes.js';
-import type { ShortQuorum } from '../rules/short-quorum.js';
-import { ExceptionUses } from '../rules/exception-uses.js';
 
 /** Describes which parts of one consensus instance the input may not show. */
 export interface Visibility {

@@ -1,11 +1,12 @@
 /** Reduces a finding to a minimal set of lines that contradict each other. */
+
 import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import { createCheckerContext } from '../rules/context.js';
+import { checkEvent } from '../rules/check-event.js';
 import type { CompiledTrace } from '../rules/compile.js';
+import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { checkUnrequestedValues } from './unrequested-values.js';
-import { checkEvent } from '../rules/check-event.js';
 
 /**
  * Checks only the given events of the trace and returns their findings, without searching for a

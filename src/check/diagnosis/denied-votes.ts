@@ -1,9 +1,9 @@
 /** Finds the acceptors whose promises deny that they helped to choose a value before the trace. */
+
 import type { Ballot, Value } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import { hasInferredReport } from '../rules/compile.js';
+import { type CompiledTrace, hasInferredReport } from '../rules/compile.js';
 import { isEmptyPromise } from '../rules/forgotten-votes.js';
 import { isPlausibleTrim } from './silent-trims.js';
 

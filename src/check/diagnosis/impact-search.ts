@@ -3,40 +3,40 @@
  * the offending event, with every node correct from then on, and looks for two chosen values. The
  * outcome decides whether the trace's verdict is `unsafe` or only `deviates`.
  */
+
 import { chosenWasRequested } from '../../../model/properties/client-validity.js';
-import type { LimitName } from '../evidence/limits.js';
-import { limitOf } from '../evidence/limits.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { setOf } from '../../../model/quorum.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
-import { messageHistoryOf } from '../../../model/synod.js';
+import { propertyNamed } from '../../../model/properties/invariants.js';
+import { type Quorums, setOf } from '../../../model/quorum.js';
+import {
+  type SearchBounds,
+  type ContinuationOptions,
+  createCorrectProtocol,
+} from '../../../model/rules/correct-protocol.js';
+import { type Cluster, type Synod, messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
-import { exploreBreadthFirst } from '../../engine/paxos/engine.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
-import { propertyNamed } from '../../../model/properties/invariants.js';
+import { exploreBreadthFirst } from '../../engine/paxos/engine.js';
+import { type LimitName, limitOf } from '../evidence/limits.js';
 import type { CompiledTrace } from '../rules/compile.js';
-import type { SearchBounds, ContinuationOptions } from '../../../model/rules/correct-protocol.js';
 import { renumberFastBallots, withAnyValue } from '../rules/fast-renumbering.js';
-import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
-import type { SearchOutcome } from './quorum-search.js';
-import { searchQuorums } from './quorum-search.js';
-import { hasBallotBetween } from './unseen-ballots.js';
+import { type SearchOutcome, searchQuorums } from './quorum-search.js';
 import {
   relevantBallotFloor,
   withLatestBallots,
   withoutSettledBallots,
 } from './relevant-ballots.js';
-import type { ImpactSearchLimits, StartState } from './start-state.js';
+import { type Renumbering, renumber, withPrepares, namesOf } from './renumbering.js';
 import {
+  type ImpactSearchLimits,
+  type StartState,
   usedBallotsAndValues,
   ballotWithoutPhase1,
   lowestPromise,
   withActiveBallotsOnly,
   withoutIrrelevantParts,
 } from './start-state.js';
-import type { Renumbering } from './renumbering.js';
-import { renumber, withPrepares, namesOf } from './renumbering.js';
+import { hasBallotBetween } from './unseen-ballots.js';
 
 export type { ImpactSearchLimits };
 

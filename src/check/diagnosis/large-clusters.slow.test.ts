@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { storedCorpus } from '../../testing/stored.nodejs.js';
-import { cloneAcceptors } from './testing/clone-acceptors.js';
 import { check } from '../testing/harness.js';
+import { cloneAcceptors } from './testing/clone-acceptors.js';
 
 describe.each([7, 9, 15] as const)('a corpus trace with its acceptors cloned to %i', (size) => {
   const cases = storedCorpus().flatMap(([{ id, verdict }, trace]) => {

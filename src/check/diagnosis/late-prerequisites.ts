@@ -3,6 +3,7 @@
  * the prerequisite later in the trace. A match means that the lines are out of order or that the
  * prerequisite happened too late.
  */
+
 import { attributesOf } from '../../../model/rules/attributes.js';
 import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';

@@ -4,14 +4,14 @@ import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { flexible, grid, majorities, setsOfSize } from '../../../model/quorum.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
-import { messageHistoryOf } from '../../../model/synod.js';
+import { type Quorums, flexible, grid, majorities, setsOfSize } from '../../../model/quorum.js';
+import {
+  type ContinuationOptions,
+  createCorrectProtocol,
+} from '../../../model/rules/correct-protocol.js';
+import { type Cluster, type Synod, messageHistoryOf } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
 import { explore } from '../../engine/paxos/engine.js';
-import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
-import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
 import { searchQuorums } from './quorum-search.js';
 import { withPrepares } from './renumbering.js';
 

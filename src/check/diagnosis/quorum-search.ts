@@ -13,12 +13,27 @@
  *    the voters for a proposal are nobody, one acceptor, or the rest of a minimal quorum.
  *    `lastIrregularBallot` names the exceptions, where every number of voters is tried.
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { distinct, votersOf } from '../../../model/learner.js';
-import type { AcceptorSet } from '../../../model/quorum.js';
-import { disjointQuorums, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
-import type { Acceptor, Action, Cluster, Synod } from '../../../model/synod.js';
-import { isEnabled, localStep, messageHistoryOf, take } from '../../../model/synod.js';
+import {
+  type AcceptorSet,
+  disjointQuorums,
+  membersOf,
+  quorumsIn,
+  setOf,
+} from '../../../model/quorum.js';
+import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
+import {
+  type Acceptor,
+  type Action,
+  type Cluster,
+  type Synod,
+  isEnabled,
+  localStep,
+  messageHistoryOf,
+  take,
+} from '../../../model/synod.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import {
@@ -27,7 +42,6 @@ import {
   representativeQuorums,
   representativeSubsets,
 } from './acceptor-classes.js';
-import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
 
 export interface SearchOutcome {
   /** A run of the model that chooses a second or an unrequested value. */

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { eventOf } from '../../trace-generator/notation.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
+import { checkEvent } from '../rules/check-event.js';
 import { compileTrace } from '../rules/compile.js';
 import { createCheckerContext } from '../rules/context.js';
-import { checkEvent } from '../rules/check-event.js';
 import { check } from '../testing/harness.js';
 import { searchImpact, searchLatestBallots, searchRelevantBallots } from './impact-search.js';
 

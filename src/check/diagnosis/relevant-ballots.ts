@@ -4,9 +4,16 @@
  * separately, so the votes that chose them are not needed. relevant-ballots.slow.test.ts compares the
  * outcome with the search from the full state.
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
-import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
-import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  includesQuorum,
+  membersOf,
+  quorumsIn,
+  setOf,
+} from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/types.js';
 

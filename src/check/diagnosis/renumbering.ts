@@ -1,4 +1,5 @@
 /** Converts a state from a trace to the consecutive ballots and values of the model checker. */
+
 import { distinct } from '../../../model/learner.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';

@@ -1,4 +1,5 @@
 /** Finds the empty promises that say nothing about unlogged votes, because these may be trimmed. */
+
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import type { Trace } from '../../trace/trace.js';

@@ -2,11 +2,11 @@
  * The cluster state just after a rule violation, from which the model checker searches for a
  * disagreement, and functions that shrink that state.
  */
-import type { Limits } from '../evidence/limits.js';
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { distinct } from '../../../model/learner.js';
-import type { AcceptorSet } from '../../../model/quorum.js';
 import {
+  type AcceptorSet,
   includesQuorum,
   membersOf,
   quorumsIn,
@@ -16,6 +16,7 @@ import {
 } from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/types.js';
+import type { Limits } from '../evidence/limits.js';
 import type { CompiledTrace } from '../rules/compile.js';
 
 export interface ImpactSearchLimits {

@@ -2,15 +2,14 @@
  * Finds proposed values that no client requested. Such a value violates validity as soon as it is
  * chosen.
  */
+
 import { blockedBy } from '../../../model/guard.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
-import type { CheckerContext } from '../rules/context.js';
-import { markExercised, isComplete } from '../rules/context.js';
 import type { CompiledTrace } from '../rules/compile.js';
-import { isSafetyFinding } from '../rules/finding.js';
+import { type CheckerContext, markExercised, isComplete } from '../rules/context.js';
+import { isSafetyFinding, type Finding } from '../rules/finding.js';
 import { unrequestedValues, requestedValues } from '../rules/learner.js';
 import { clientRequest } from '../rules/prerequisites.js';
-import type { Finding } from '../rules/finding.js';
 
 /**
  * Reports the first proposal of a value that no client requested. Call this function after the last

@@ -1,4 +1,5 @@
 /** Counts the ballots that could exist below, between or above those that a trace mentions. */
+
 import type { BallotRule, BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 
 /**

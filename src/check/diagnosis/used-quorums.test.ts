@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { describeCheck } from '../../report/check/check-report.js';
 import { sampleOf } from '../../testing/sample.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Trust } from '../evidence/types.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
-import { describeCheck } from '../../report/check/check-report.js';
 
 /** A ballot's promisers and voters, as digits. The first promiser leads, and decides if any vote. */
 type Round = readonly [promisers: string, voters: string];

@@ -2,15 +2,22 @@
  * Judges the violations of quorum rules together. The impact search assumes the declared quorums
  * from a violation on, but nodes that once took a set for a quorum will do so again.
  */
+
 import { allows } from '../../../model/guard.js';
-import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
-import { includesQuorum, membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  includesQuorum,
+  membersOf,
+  setsOfSize,
+  sizeOf,
+} from '../../../model/quorum.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import type { QuorumRule, TraceHeader } from '../../trace/wire/wire.js';
-import { quorumGuardOf } from '../rules/header.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import { acceptorsOf } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
+import { quorumGuardOf } from '../rules/header.js';
 import type { QuorumUse, ShortQuorum } from '../rules/short-quorum.js';
 
 export interface UsedQuorums {

@@ -3,8 +3,7 @@ import { buildHeader, colocated } from '../../testing/traces.js';
 import type { MapProvenance } from '../../trace/provenance.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckResult } from '../pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
+import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import type { Trust } from './types.js';
 
 const NODES = ['a', 'b', 'c'];

@@ -6,6 +6,7 @@
  * The proof takes two passes, because each node's log file is read separately. The first pass keeps
  * each node's latest answer in each ballot, and the second finds the messages that were answered.
  */
+
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 

@@ -1,7 +1,7 @@
 /** The first events of one node, or of a totally ordered trace. */
+
 import type { BallotToken, PromiseEvent, RestartEvent, TraceEvent } from '../../trace/wire/wire.js';
-import type { OpeningRules } from './opening.js';
-import { HIGHEST_INITIAL_NUMBER, Opening } from './opening.js';
+import { type OpeningRules, HIGHEST_INITIAL_NUMBER, Opening } from './opening.js';
 
 /** The fields with which events of any profile show how far the replicated log has advanced. */
 export interface ProgressFields {

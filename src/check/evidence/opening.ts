@@ -3,6 +3,7 @@
  * progress before it. Nothing marks a message as a first copy, but leaders use slots in ascending
  * order, so the earlier slots are behind once new ones have gone from proposal to decision.
  */
+
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 
 /** Implementations number their slots and ballots from 0 or from 1. */

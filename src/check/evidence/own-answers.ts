@@ -1,4 +1,5 @@
 /** Notes whether leaders log their own promises and votes, which some count without an event. */
+
 import { isSameJson } from '../../base/objects.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

@@ -1,4 +1,5 @@
 /** Counts the lines that the checker reads but cannot judge. See spec/evidence.md. */
+
 import type { TracedEvent, TraceWarning } from '../../trace/trace.js';
 import type { PassedOver, PassOverReason } from './types.js';
 

@@ -3,16 +3,26 @@
  * trace, which `paxcheck check` accepts as it is. conformance/self-tests/erasure tests realistic runs, and
  * src/cli/check/properties.integration.test.ts tests rotated files and the entry points.
  */
+
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
 import type { Erasure } from '../../../conformance/self-tests/erasure/erasures.js';
-import type { CheckResult, Trace, Verdict } from '../../index.js';
-import { checkAll, readTraces } from '../../index.js';
+import { type CheckResult, type Trace, type Verdict, checkAll, readTraces } from '../../index.js';
 import { BranchCounts } from '../testing/branch-counts.js';
 import { cutLog, cutLogsOf } from '../testing/cuts.js';
 import { healthyRun } from '../testing/healthy-logs.js';
-import type { GeneratedLog, NodeId, Order, Profile, SimulatedRun } from '../testing/log.js';
-import { isDecision, NODES, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
+import {
+  type GeneratedLog,
+  type NodeId,
+  type Order,
+  type Profile,
+  type SimulatedRun,
+  isDecision,
+  NODES,
+  ORDERS,
+  PROFILES,
+  uncutLog,
+} from '../testing/log.js';
 import { separateFiles, singleFile } from '../testing/ndjson.js';
 import type { RunOptions } from '../testing/network.js';
 import { findCompletion } from '../testing/oracle.js';

@@ -2,6 +2,7 @@
  * Finds the jumps of state machines that the rules allow, but that a pass must mention: forward
  * over commands, if snapshots may be unlogged, and back to an older snapshot.
  */
+
 import { isSameJson } from '../../base/objects.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 

@@ -9,13 +9,13 @@
  * caller must withdraw one that logged lines refute. Tested against a brute-force oracle in
  * properties.slow.test.ts.
  */
+
 import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BlindSpots } from './blind-spots.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
-import type { Gap } from './survey.js';
-import { indexOf } from './survey.js';
+import { type Gap, indexOf } from './survey.js';
 import { lastCoveredSlot } from './tail.js';
 import type { BlindSpot } from './types.js';
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check-report.js';
 import { buildHeader } from '../../testing/traces.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { CheckResult } from '../types/result.js';
 import { checkWithBlindSpots } from '../testing/harness.js';
+import type { CheckResult } from '../types/result.js';
 
 const header = buildHeader({
   version: '1.0',

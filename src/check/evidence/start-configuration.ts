@@ -2,6 +2,7 @@
  * Compares the header's `configuration` with the membership changes that the nodes log. It uses
  * only stated fields, so its answers do not depend on the order of events or on reconstructed logs.
  */
+
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ConfigureEvent, StartConfiguration, TraceHeader } from '../../trace/wire/wire.js';

@@ -10,9 +10,8 @@ import {
 } from '../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
-import type { GeneratedLog } from '../testing/log.js';
-import { ORDERS, PROFILES, uncutLog } from '../testing/log.js';
 import { cutLogsOf } from '../testing/cuts.js';
+import { type GeneratedLog, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
 import { eventsByNode, headerOf, singleFile } from '../testing/ndjson.js';
 import { correctOptions, mutantOptions, simulate } from '../testing/simulate.js';
 import type { CheckResult } from '../types/result.js';

@@ -2,13 +2,12 @@
  * Collects, while events are read, the facts needed to tell which parts of the run the input does
  * not show. Memory use grows only with the number of gaps in the log files.
  */
+
 import { gapCauseOf, provenanceOf } from '../../trace/provenance.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { ProgressFields } from './log-start.js';
-import { LogStart } from './log-start.js';
-import type { OpeningRules } from './opening.js';
-import { HIGHEST_INITIAL_NUMBER } from './opening.js';
+import { type ProgressFields, LogStart } from './log-start.js';
+import { type OpeningRules, HIGHEST_INITIAL_NUMBER } from './opening.js';
 import { OwnAnswers } from './own-answers.js';
 import { ReplicaJumps } from './replica-jumps.js';
 import { LoggedConfigurations } from './start-configuration.js';

@@ -3,6 +3,7 @@
  * events that follow the end of another. The slots that this affects are the trace's tail. See
  * "The end of a trace" in spec/evidence.md.
  */
+
 import type { BlindSpots } from './blind-spots.js';
 import type { Survey } from './survey.js';
 

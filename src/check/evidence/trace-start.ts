@@ -1,4 +1,5 @@
 /** The rule for a trace that may start in mid-run. See "The start of a trace" in spec/evidence.md. */
+
 import { provenanceOf } from '../../trace/provenance.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';

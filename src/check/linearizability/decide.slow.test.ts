@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { randomBelow, randomNumbers } from '../../base/random.js';
 import { decideLinearizability, findRefutedWindow, isRefutation } from './decide.js';
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, NO_VALUE, UNCHANGED } from './effect.js';
+import { type RegisterEffect, ANY_VALUE, NO_VALUE, UNCHANGED } from './effect.js';
 import { LinearizationSearch } from './search.js';
 import { simplifyHistory } from './simplify.js';
 

@@ -8,10 +8,9 @@
  * cause may be the many chains of unanswered compare-and-sets, of which a greedy search tries few.
  * decide.slow.test.ts compares the searches with trying every order.
  */
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
-import type { LinearizationBudget } from './search.js';
-import { LinearizationSearch } from './search.js';
+
+import { type RegisterEffect, ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
+import { type LinearizationBudget, LinearizationSearch } from './search.js';
 import { simplifyHistory } from './simplify.js';
 import type { WriteGroup } from './unanswered-writes.js';
 

@@ -5,8 +5,8 @@
  * order of other operations, and would then be missing when a later read needs it. So the search
  * first backtracks a little, and uses an unanswered write only if that does not help.
  */
-import type { WriteUse } from './unanswered-writes.js';
-import { lengthOf } from './unanswered-writes.js';
+
+import { type WriteUse, lengthOf } from './unanswered-writes.js';
 
 /** How far the search backtracks before it uses an unanswered write. */
 const MAX_BACKTRACKED_RESPONSES = 24;

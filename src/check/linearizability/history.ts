@@ -2,14 +2,11 @@
  * The client history of a register, with linearizability queries on prefixes and subsets of its
  * responses.
  */
-import type { Limits } from '../evidence/limits.js';
-import { limitOf } from '../evidence/limits.js';
-import type { Decision } from './decide.js';
-import { decideLinearizability, effectsFrom, valuesFoundFirst } from './decide.js';
-import type { RegisterEffect } from './effect.js';
-import { UNOBSERVED_VALUE } from './effect.js';
-import type { RegisterOperation } from './operations.js';
-import { effectOf } from './operations.js';
+
+import { type Limits, limitOf } from '../evidence/limits.js';
+import { type Decision, decideLinearizability, effectsFrom, valuesFoundFirst } from './decide.js';
+import { type RegisterEffect, UNOBSERVED_VALUE } from './effect.js';
+import { type RegisterOperation, effectOf } from './operations.js';
 import type { LinearizationBudget } from './search.js';
 
 /** The part of a history to check. By default, it is the whole history. */

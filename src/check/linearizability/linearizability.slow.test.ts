@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { type Workload, simulateHistory } from '../../tools/bench/histories/simulate.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { Workload } from '../../tools/bench/histories/simulate.js';
-import { simulateHistory } from '../../tools/bench/histories/simulate.js';
 import { checkLinearizability } from './linearizability.js';
 
 const toTracedEvents = (...events: object[]): TracedEvent[] =>

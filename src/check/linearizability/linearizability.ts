@@ -6,12 +6,13 @@
  * decide.ts looks for a linearization. If there is none, minimal-violation.ts finds a few responses
  * that already contradict each other.
  */
-import type { Limits } from '../evidence/limits.js';
+
 import type { TracedEvent } from '../../trace/trace.js';
+import type { Limits } from '../evidence/limits.js';
 import { isRefutation } from './decide.js';
 import { ClientHistory } from './history.js';
-import { ValueIds, parseOperations } from './operations.js';
 import { findMinimalViolation } from './minimal-violation.js';
+import { ValueIds, parseOperations } from './operations.js';
 
 export interface ClientsSaw {
   /** The number of operations that received a response. */

@@ -1,7 +1,7 @@
 /** Reduces a non-linearizable history to a few operations that already contradict each other. */
+
 import { minimizeList } from '../../base/minimize.js';
-import type { Decision, Refutation } from './decide.js';
-import { isRefutation, withStepLimit } from './decide.js';
+import { type Decision, type Refutation, isRefutation, withStepLimit } from './decide.js';
 import type { ClientHistory } from './history.js';
 import type { RegisterOperation } from './operations.js';
 import type { LinearizationBudget } from './search.js';

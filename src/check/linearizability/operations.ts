@@ -1,10 +1,10 @@
 /** Parses client events into register operations, each with its request and response. */
+
 import { allows } from '../../../model/guard.js';
 import { failedHasNoEffect } from '../../../model/rules/client-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, NO_VALUE, UNCHANGED } from './effect.js';
+import { type RegisterEffect, ANY_VALUE, NO_VALUE, UNCHANGED } from './effect.js';
 
 /**
  * One client operation. Values are ids from `ValueIds`, and undefined means that the value is not

@@ -2,8 +2,8 @@
  * A cursor that moves forwards and backwards over the responses of a history and tracks which
  * operations are in progress.
  */
-import type { RegisterEffect } from './effect.js';
-import { isReadOnly } from './effect.js';
+
+import { type RegisterEffect, isReadOnly } from './effect.js';
 
 export class PendingOperations {
   /** The indices of the operations, in response order. */

@@ -10,14 +10,25 @@
  * operations overlap and exponential in the worst case, so a budget bounds it.
  * decide.slow.test.ts compares the result with trying every order.
  */
-import { ValueLookahead } from './value-lookahead.js';
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, NO_VALUE, canApply, isBlindWrite, isReadOnly } from './effect.js';
+
+import {
+  type RegisterEffect,
+  ANY_VALUE,
+  NO_VALUE,
+  canApply,
+  isBlindWrite,
+  isReadOnly,
+} from './effect.js';
 import { Frontier } from './frontier.js';
 import { PendingOperations } from './pending.js';
 import type { SimplifiedHistory } from './simplify.js';
-import type { WriteGroup, WriteUse } from './unanswered-writes.js';
-import { UnansweredWrites, overusedGroups } from './unanswered-writes.js';
+import {
+  type WriteGroup,
+  type WriteUse,
+  UnansweredWrites,
+  overusedGroups,
+} from './unanswered-writes.js';
+import { ValueLookahead } from './value-lookahead.js';
 
 /** One possible state of the register and its pending operations. */
 interface Configuration {

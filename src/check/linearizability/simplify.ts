@@ -1,6 +1,12 @@
 /** Turns a history into an equivalent one that is cheaper to search. */
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, NO_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
+
+import {
+  type RegisterEffect,
+  ANY_VALUE,
+  NO_VALUE,
+  UNOBSERVED_VALUE,
+  isReadOnly,
+} from './effect.js';
 import type { WriteGroup } from './unanswered-writes.js';
 
 export interface SimplifiedHistory {

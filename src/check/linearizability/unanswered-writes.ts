@@ -3,9 +3,9 @@
  * once, at any time after its start, so they accumulate as a history grows. Writes with the same
  * effect are interchangeable: the search only counts how many of each group it has used.
  */
+
 import { findFirstIndex } from '../../../model/util/lists.js';
-import type { RegisterEffect } from './effect.js';
-import { isBlindWrite } from './effect.js';
+import { type RegisterEffect, isBlindWrite } from './effect.js';
 
 export interface WriteGroup {
   readonly effect: RegisterEffect;

@@ -2,8 +2,8 @@
  * Linearizes a register history in which each value is written once, without a search. Each read
  * then names its write, so only the order of the writes is open (Gibbons and Korach 1997).
  */
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, UNCHANGED } from './effect.js';
+
+import { type RegisterEffect, ANY_VALUE, UNCHANGED } from './effect.js';
 
 /**
  * Returns true if it finds a linearization. The order is verified, so true is right for any history,

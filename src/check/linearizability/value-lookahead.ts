@@ -2,8 +2,8 @@
  * Indexes which values the remaining operations read and write, so that the search can merge
  * equivalent states and prune dead ones.
  */
-import type { RegisterEffect } from './effect.js';
-import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
+
+import { type RegisterEffect, ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
 import type { WriteGroup } from './unanswered-writes.js';
 
 export class ValueLookahead {

@@ -1,10 +1,14 @@
 /** Remembers the calls of `choose` whose value lay beyond the look-ahead, until a send shows it. */
+
 import type { Effect } from '../../../model/nodes/local-steps.js';
 import { isSameJson } from '../../base/objects.js';
-import { NONE } from './candidates.js';
-import type { Candidate } from './candidates.js';
-import { LOOKAHEAD_LINES, choiceIn } from './pending-lines.js';
-import type { ChoiceReader, PendingLines } from './pending-lines.js';
+import { NONE, type Candidate } from './candidates.js';
+import {
+  LOOKAHEAD_LINES,
+  choiceIn,
+  type ChoiceReader,
+  type PendingLines,
+} from './pending-lines.js';
 import type { ModelSend } from './types.js';
 
 export interface Choice {

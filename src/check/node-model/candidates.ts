@@ -1,8 +1,9 @@
 /** A candidate is one way in which the model can have produced a node's lines so far. */
+
 import type { Effect } from '../../../model/nodes/local-steps.js';
+import { isSameJson } from '../../base/objects.js';
 import type { ModelError } from '../../engine/general/model-error.js';
 import type { ModelEvent, ModelGap, ModelMismatch, ModelSend } from './types.js';
-import { isSameJson } from '../../base/objects.js';
 import { hashOf } from './values.js';
 
 /** Why a node could not be followed past a line. */

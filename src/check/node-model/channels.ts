@@ -2,11 +2,12 @@
  * Matches the receives of one node with the sends of another. These are the rules of
  * model/nodes/network.ts without a search; random-runs.test.ts compares the two.
  */
+
 import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
+import { isSameJson } from '../../base/objects.js';
 import { ABSENT, PairMap } from '../../engine/general/tables.js';
 import { Queue } from './queue.js';
-import { isSameJson } from '../../base/objects.js';
 import { hashOf } from './values.js';
 
 /** One copy of a message. It is in its inbox from the step `sentAt` until before `goneAt`. */

@@ -2,22 +2,20 @@
  * Checks a trace against a node model. Each node's lines are followed on their own (follower.ts).
  * The resulting moves are merged into one causal order, for the network and the invariants.
  */
+
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import { keepsOneCopy } from '../../../model/nodes/network.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { mergeNodes } from '../ordering/merge.js';
-import { loggedSendsOf } from './candidates.js';
-import type { Move } from './candidates.js';
+import { loggedSendsOf, type Move } from './candidates.js';
 import type { Packet } from './channels.js';
 import { GroupTally } from './coverage.js';
 import { Follower } from './follower.js';
 import { MEMORY_LIMIT, NOTHING_EXERCISED, unconfirmedMessage } from './gaps.js';
-import { Invariants } from './invariants.js';
-import type { ClusterProtocol } from './invariants.js';
-import { HeapFullError, Monitor } from './monitor.js';
-import type { MonitorOptions } from './monitor.js';
+import { Invariants, type ClusterProtocol } from './invariants.js';
+import { HeapFullError, Monitor, type MonitorOptions } from './monitor.js';
 import { CAUSAL_ORDER, MoveCursor, explainRefusedDelivery } from './order.js';
 import { Reader } from './reader.js';
 import { RecentRun, actionOf } from './recent-run.js';

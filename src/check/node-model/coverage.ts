@@ -1,4 +1,5 @@
 /** Counts the steps and message types that the nodes of one group exercised. */
+
 import { typeNameOf } from '../../../model/nodes/text.js';
 import type { Move } from './candidates.js';
 import type { GroupCoverage } from './types.js';

@@ -2,11 +2,19 @@
  * Follows one node's lines through the model, independently of the other nodes. The moves on which
  * all candidates agree are settled, and wait here for the merge.
  */
+
 import type { Cluster, ClusterNode } from '../../../model/nodes/cluster.js';
 import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
+import { isSameJson } from '../../base/objects.js';
 import { ModelError } from '../../engine/general/model-error.js';
-import { NONE, candidateAfter, commonMove } from './candidates.js';
-import type { Candidate, Move, Stop } from './candidates.js';
+import {
+  NONE,
+  candidateAfter,
+  commonMove,
+  type Candidate,
+  type Move,
+  type Stop,
+} from './candidates.js';
 import {
   ambiguousSends,
   distantChoice,
@@ -18,20 +26,16 @@ import {
   unknownInbox,
 } from './gaps.js';
 import { Handlers } from './handlers.js';
-import { LineSearch } from './line-search.js';
-import type { NodeRules } from './line-search.js';
+import { LineSearch, type NodeRules } from './line-search.js';
 import { explainMismatch } from './mismatch.js';
-import { HeapFullError } from './monitor.js';
-import type { Monitor } from './monitor.js';
+import { HeapFullError, type Monitor } from './monitor.js';
 import { OvertakenSteps } from './overtaken-steps.js';
-import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
-import type { Line } from './pending-lines.js';
+import { LOOKAHEAD_LINES, PendingLines, type Line } from './pending-lines.js';
 import { Queue } from './queue.js';
+import { SearchBudget } from './search-budget.js';
 import { SendDelays } from './send-delays.js';
 import { afterSend } from './sends.js';
 import type { ModelDeclarations, ModelGap, ModelSend } from './types.js';
-import { SearchBudget } from './search-budget.js';
-import { isSameJson } from '../../base/objects.js';
 
 /** Few enough that most moves are merged before the garbage collector has to copy them. */
 const LINES_PER_TURN = 64;

@@ -1,4 +1,5 @@
 /** The reasons for `inconclusive`. check.test.ts follows each remedy. */
+
 import { displayOf, typeNameOf } from '../../../model/nodes/text.js';
 import type { ModelEvent, ModelGap, ModelSend } from './types.js';
 

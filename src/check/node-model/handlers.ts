@@ -2,22 +2,25 @@
  * Calls one node's handlers without the search bounds. Unlike a search, it memoises only the last
  * few calls, because the states of a long trace rarely repeat.
  */
+
 import type { Cluster, ClusterNode } from '../../../model/nodes/cluster.js';
-import { receiveEffects, restartEffects, stepEffects } from '../../../model/nodes/local-steps.js';
-import type { Effect } from '../../../model/nodes/local-steps.js';
+import {
+  receiveEffects,
+  restartEffects,
+  stepEffects,
+  type Effect,
+} from '../../../model/nodes/local-steps.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import { SearchBounds } from '../../../model/nodes/search-bounds.js';
 import { typeNameOf } from '../../../model/nodes/text.js';
 import type { NodeContext, NodeEnvelope } from '../../../model/nodes/types.js';
+import { isSameJson } from '../../base/objects.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
-import { BlindChoices } from './blind-choices.js';
-import type { Choice } from './blind-choices.js';
-import { NONE } from './candidates.js';
-import type { Candidate, LateSend } from './candidates.js';
+import { BlindChoices, type Choice } from './blind-choices.js';
+import { NONE, type Candidate, type LateSend } from './candidates.js';
 import type { Monitor } from './monitor.js';
 import type { PendingLines } from './pending-lines.js';
 import type { ModelLine } from './types.js';
-import { isSameJson } from '../../base/objects.js';
 import { inboxOf, inboxWith } from './values.js';
 
 /** How often one call may exceed a limit, at first and at most. This ends a loop over `within`. */

@@ -1,12 +1,11 @@
 /** Finds every way in which the model can produce a node's next line, after any unlogged steps. */
+
 import type { NodeEnvelope } from '../../../model/nodes/types.js';
-import { CandidateSet, NONE, candidateAfter } from './candidates.js';
-import type { Candidate, Move } from './candidates.js';
+import { isSameJson } from '../../base/objects.js';
+import { CandidateSet, NONE, candidateAfter, type Candidate, type Move } from './candidates.js';
 import type { Handlers } from './handlers.js';
 import type { Line } from './pending-lines.js';
-import { afterSend, isAtLateSend, postponeSends } from './sends.js';
-import type { SendRules } from './sends.js';
-import { isSameJson } from '../../base/objects.js';
+import { afterSend, isAtLateSend, postponeSends, type SendRules } from './sends.js';
 
 /** By how many lines an overtaken step may precede its first send. */
 export const MAX_STEP_DELAY = 32;

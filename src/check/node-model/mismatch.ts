@@ -1,7 +1,7 @@
 /** Explains a refused line by the closest thing that the model allows. */
+
 import { typeNameOf } from '../../../model/nodes/text.js';
-import { candidateAfter } from './candidates.js';
-import type { Candidate } from './candidates.js';
+import { candidateAfter, type Candidate } from './candidates.js';
 import type { NodeRules } from './line-search.js';
 import type { Line } from './pending-lines.js';
 import { findOwedSends, isAtLateSend, postponeSends } from './sends.js';

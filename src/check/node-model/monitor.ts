@@ -1,4 +1,5 @@
 /** Watches the memory and reports progress, also while the check does not yield to the event loop. */
+
 import type { ModelEvent, ModelSource } from './types.js';
 
 const TICKS_PER_POLL = 64;

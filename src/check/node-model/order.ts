@@ -1,16 +1,14 @@
 /** The policy by which the nodes' moves are merged, so that each receive follows its send. */
+
 import type { NodeNetwork } from '../../../model/nodes/types.js';
-import { sortCursors } from '../ordering/merge.js';
-import type { MergePolicy } from '../ordering/merge.js';
-import { loggedSendsOf } from './candidates.js';
-import type { Move } from './candidates.js';
-import { channelOf } from './channels.js';
-import type { Channel, Delivery } from './channels.js';
+import { isSameJson } from '../../base/objects.js';
+import { sortCursors, type MergePolicy } from '../ordering/merge.js';
+import { loggedSendsOf, type Move } from './candidates.js';
+import { channelOf, type Channel, type Delivery } from './channels.js';
 import type { Follower } from './follower.js';
 import { closestSend } from './mismatch.js';
 import { Queue } from './queue.js';
 import type { ModelEvent, ModelMismatch, ModelSend } from './types.js';
-import { isSameJson } from '../../base/objects.js';
 
 const SHOWN_INPUTS = 5;
 

@@ -2,10 +2,10 @@
  * An unlogged step is placed at its first send, because trying it before every input is slow. After
  * a mismatch, the last lines are followed again to see whether an earlier place explains them.
  */
+
 import type { Candidate } from './candidates.js';
 import type { Handlers } from './handlers.js';
-import { LineSearch, MAX_STEP_DELAY } from './line-search.js';
-import type { NodeRules } from './line-search.js';
+import { LineSearch, MAX_STEP_DELAY, type NodeRules } from './line-search.js';
 import { HeapFullError } from './monitor.js';
 import type { PendingLines, TakenLine } from './pending-lines.js';
 

@@ -1,4 +1,5 @@
 /** The lines of one node that have been read but not yet followed. Free choices are read from them. */
+
 import type { LateSend } from './candidates.js';
 import { Queue } from './queue.js';
 import { SentMessages } from './sent-messages.js';

@@ -1,4 +1,5 @@
 /** Hands the lines of the files to the nodes' followers, and reads only as far as they need. */
+
 import { traceError } from '../../trace/parse/errors.js';
 import { showJson } from '../../trace/parse/show.js';
 import type { Follower } from './follower.js';

@@ -1,12 +1,13 @@
 /** Keeps the last moves of the merged order, to show how a mismatch or violation came about. */
+
 import type { Cluster, ClusterNode } from '../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
 import { stateAfter } from '../../../model/nodes/node-protocol.js';
 import type { NodeAction, NodeNetwork } from '../../../model/nodes/types.js';
+import { isSameJson } from '../../base/objects.js';
 import type { Move } from './candidates.js';
 import { Queue } from './queue.js';
 import type { ModelCheckResult } from './types.js';
-import { isSameJson } from '../../base/objects.js';
 
 const MAX_SHOWN_STEPS = 200;
 

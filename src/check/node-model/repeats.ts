@@ -3,11 +3,11 @@
  * delivery of an equal send. Each such send needs a receive of its own before a different message
  * can arrive, so only the surplus can be duplicates. Taking those first never blocks another node.
  */
-import { loggedSendsOf } from './candidates.js';
-import type { Move } from './candidates.js';
+
+import { isSameJson } from '../../base/objects.js';
+import { loggedSendsOf, type Move } from './candidates.js';
 import type { MoveCursor } from './order.js';
 import type { Reader } from './reader.js';
-import { isSameJson } from '../../base/objects.js';
 
 async function* movesAhead({ head, follower }: MoveCursor, reader: Reader): AsyncGenerator<Move> {
   for (let move = head, offset = 0; move !== undefined; move = follower.moves.at(offset++)) {

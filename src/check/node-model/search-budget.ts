@@ -2,6 +2,7 @@
  * Limits the work of following one node. A node can stay just below the limit on candidates at
  * every line, or have a few whose states keep growing, so the sum over its lines is limited too.
  */
+
 import { hasFields } from '../../base/objects.js';
 
 /** The budget at the start, and what each line adds, as multiples of the limit on candidates. */

@@ -1,8 +1,8 @@
 /** Judges by a node's other sends whether a missing one can still have been queued when it stopped. */
+
 import { isSameJson } from '../../base/objects.js';
 import type { Candidate } from './candidates.js';
-import { findOwedSends } from './sends.js';
-import type { SendRules } from './sends.js';
+import { findOwedSends, type SendRules } from './sends.js';
 import type { ModelSend } from './types.js';
 
 /** A send may take this many times as long as the slowest one that was seen. */

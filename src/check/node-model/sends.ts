@@ -2,9 +2,9 @@
  * Matches a node's send lines with the sends of its handlers. A node may go on before a send is
  * logged only if that line does follow, so a send that never comes is refused at the next input.
  */
+
 import { isSameJson } from '../../base/objects.js';
-import { NONE, candidateAfter } from './candidates.js';
-import type { Candidate, LateSend } from './candidates.js';
+import { NONE, candidateAfter, type Candidate, type LateSend } from './candidates.js';
 import type { Line, PendingLines } from './pending-lines.js';
 import type { ModelLine, ModelSend } from './types.js';
 

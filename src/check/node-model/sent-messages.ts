@@ -1,4 +1,5 @@
 /** The distinct messages that one node has sent, by which a retransmission is recognised. */
+
 import { isSameJson } from '../../base/objects.js';
 import { ABSENT, PairMap } from '../../engine/general/tables.js';
 import type { ModelSend } from './types.js';

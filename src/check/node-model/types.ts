@@ -1,4 +1,5 @@
 /** The input and the result of checking a trace against a node model. */
+
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import type { Verdict } from '../../../model/rules/rules.js';

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withEnvelope } from '../../../model/nodes/network.js';
-import type { Inbox } from '../../../model/nodes/network.js';
+import { withEnvelope, type Inbox } from '../../../model/nodes/network.js';
 import type { NodeNetwork } from '../../../model/nodes/types.js';
-import { canonicalText } from '../../engine/general/plain-data.js';
 import { isSameJson } from '../../base/objects.js';
+import { canonicalText } from '../../engine/general/plain-data.js';
 import { differencesOf, hashOf, inboxOf, inboxWith } from './values.js';
 
 const VALUES: unknown[] = [

@@ -3,8 +3,8 @@
  * keys does not matter, and an undefined field is absent. values.test.ts compares this with
  * `canonicalText`.
  */
-import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
-import type { Inbox } from '../../../model/nodes/network.js';
+
+import { isFifo, keepsOneCopy, type Inbox } from '../../../model/nodes/network.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
 import { hasFields, isSameJson } from '../../base/objects.js';

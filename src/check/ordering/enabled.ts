@@ -2,32 +2,40 @@
  * Decides whether a node's next event can be appended to the merged trace. It can once all the
  * messages that it depends on have been sent.
  */
+
+import { allows } from '../../../model/guard.js';
+import { hasVote } from '../../../model/history.js';
+import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import {
   decisionHasQuorum,
   promiseHasPrepare,
   validity,
 } from '../../../model/rules/cluster-rules.js';
-import { allows } from '../../../model/guard.js';
-import { hasVote } from '../../../model/history.js';
 import { isSafetySeverity, ruleNamed } from '../../../model/rules/rules.js';
-import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import { allowsSubstitute } from '../../../model/rules/substitute-reports.js';
 import type { Vote } from '../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext } from '../rules/context.js';
-import { isComplete, valuesProposedIn } from '../rules/context.js';
-import type { Leadership } from '../rules/own-steps.js';
-import { hasPresumedProposal, openedByPromise, proposesByVote } from '../rules/own-steps.js';
-import { awaitsSource, sourceIfStored } from '../rules/stored-entries.js';
-import { mayOmitSlot } from './trimmed-slots.js';
-import type { DecisionEvent } from '../rules/learner.js';
-import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.js';
+import { type CheckerContext, isComplete, valuesProposedIn } from '../rules/context.js';
+import { compactedBy, forgetsVote, isForgettable } from '../rules/forgotten-votes.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
 import { isProposalJustified, needsException } from '../rules/leader.js';
+import {
+  type DecisionEvent,
+  translateDecision,
+  isBareReply,
+  isEmptyResult,
+} from '../rules/learner.js';
+import {
+  type Leadership,
+  hasPresumedProposal,
+  openedByPromise,
+  proposesByVote,
+} from '../rules/own-steps.js';
 import { chosenReportsIn } from '../rules/reports.js';
+import { awaitsSource, sourceIfStored } from '../rules/stored-entries.js';
 import { assumingChoice, neededSubstitute, olderSubstitutes } from '../rules/substitute-reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
-import { compactedBy, forgetsVote, isForgettable } from '../rules/forgotten-votes.js';
+import { mayOmitSlot } from './trimmed-slots.js';
 
 /**
  * Which rules an event must satisfy before it is appended. With `all`, it also waits for events that

@@ -3,18 +3,18 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { initialCluster, synod } from '../../../model/synod.js';
-import { storedCorpus, traceIn } from '../../testing/stored.nodejs.js';
 import { describeCheck } from '../../report/check/check-report.js';
+import { storedCorpus, traceIn } from '../../testing/stored.nodejs.js';
 import { traceFromChoices } from '../../testing/trace-from-choices.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { joinParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import type { CheckResult } from '../pipeline.js';
-import { check, checkNodeTraces } from '../testing/harness.js';
-import { compileTrace } from '../rules/compile.js';
 import { findViolations } from '../diagnosis/contradiction.js';
+import type { CheckResult } from '../pipeline.js';
+import { compileTrace } from '../rules/compile.js';
+import { check, checkNodeTraces } from '../testing/harness.js';
 import { linearize } from './linearize.js';
 
 const isSerious = ({ severity }: CheckResult['findings'][number]): boolean =>

@@ -8,27 +8,28 @@
  * logged-causes.ts). linearize.slow.test.ts compares the result with trying every
  * interleaving.
  */
-import type { PartEvent } from '../../trace/node-cursor.js';
-import { NodeCursor } from '../../trace/node-cursor.js';
+
+import { loggedEventOf } from '../../trace/logged-event.js';
+import { type PartEvent, NodeCursor } from '../../trace/node-cursor.js';
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import { loggedEventOf } from '../../trace/logged-event.js';
-import type { CheckerContext } from '../rules/context.js';
-import { createCheckerContext, createExerciseCounts } from '../rules/context.js';
-import { compileTrace } from '../rules/compile.js';
-import { checkEvent, checkDecreeEvent } from '../rules/check-event.js';
-import type { RuleScope } from './enabled.js';
-import { areVotesEnabled, awaitsPromises, isEventEnabled } from './enabled.js';
-import { findCrashLostVotes } from './crash-lost-votes.js';
-import type { Visibility } from '../diagnosis/classify.js';
-import { FindingClassifier } from '../diagnosis/classify.js';
+import { type Visibility, FindingClassifier } from '../diagnosis/classify.js';
 import type { Resolution } from '../evidence/resolution.js';
+import { checkEvent, checkDecreeEvent } from '../rules/check-event.js';
+import { compileTrace } from '../rules/compile.js';
+import {
+  type CheckerContext,
+  createCheckerContext,
+  createExerciseCounts,
+} from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
-import { eventOf, mergeNodes, sortCursors } from './merge.js';
+import { findCrashLostVotes } from './crash-lost-votes.js';
+import { type RuleScope, areVotesEnabled, awaitsPromises, isEventEnabled } from './enabled.js';
 import { LoggedCauses } from './logged-causes.js';
+import { eventOf, mergeNodes, sortCursors } from './merge.js';
 import { findWriter, isDecision, needsEvent, rootCauses, waitsFor } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */

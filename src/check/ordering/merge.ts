@@ -5,6 +5,7 @@
  * taking a ready event never blocks another node, and the merge needs no backtracking. Each node's
  * events keep their order. A profile's policy decides everything else.
  */
+
 import type { NodeCursor } from '../../trace/node-cursor.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

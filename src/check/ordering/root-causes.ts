@@ -4,6 +4,7 @@
  * candidates are the sink components of the wait-for graph: nodes whose prerequisite is in no log
  * file, and cycles of nodes that wait only for each other.
  */
+
 import type { NodeCursor } from '../../trace/node-cursor.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';

@@ -2,9 +2,10 @@
  * Decides when a promise that omits trimmed (compacted) slots can be added to the merged trace. If
  * the acceptor voted in such a slot, a value must be chosen there before the promise.
  */
-import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
+
 import { allows } from '../../../model/guard.js';
 import { highestVote } from '../../../model/history.js';
+import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from '../rules/state.js';
 

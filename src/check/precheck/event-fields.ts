@@ -1,4 +1,5 @@
 /** Recognizes the events that have only the usual fields, each with a value that the schema allows. */
+
 import { isSafeJson } from '../../trace/parse/scan.js';
 
 /** An event or a reported vote for which `hasOnlyFields` is true. Ballots are not validated. */

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { eventsOf } from '../../trace-generator/notation.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { Fields, Setup } from './testing/differential.js';
 import {
+  type Fields,
+  type Setup,
   MIXED_ROLES,
   NODES,
   SEPARATE_ROLES,

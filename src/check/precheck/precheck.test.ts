@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { eventsOf } from '../../trace-generator/notation.js';
-import type { Fields } from './testing/differential.js';
 import {
+  type Fields,
   SEPARATE_ROLES,
   SETUPS,
   checkFully,

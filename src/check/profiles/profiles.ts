@@ -2,6 +2,7 @@
  * Maps each protocol family to the code that checks its traces. Compilation fails if the trace
  * format has a family that is missing here.
  */
+
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckProfile } from '../types/profile.js';
 import { fastProfile } from './fast/fast.js';

@@ -1,13 +1,14 @@
 /** The monitor for single-decree traces. It keeps all events and analyses them on request. */
+
 import type { Trace, TracedEvent } from '../../trace/trace.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import { withSlotlessClientRules } from '../clients/slotless.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckContext, Monitor, MonitorOptions } from '../types/profile.js';
-import { SlotStateStore } from './multi/slots/state-store.js';
 import type { CanonicalState } from './multi/slots/state-cache.js';
+import { SlotStateStore } from './multi/slots/state-store.js';
 import { StreamingChecker } from './multi/stream/streaming-checker.js';
-import { traceProfileOf } from '../../trace/wire/profiles.js';
-import { withSlotlessClientRules } from '../clients/slotless.js';
 
 /** Returns true if an event may have introduced a violation, without analysing the full trace. */
 export type Detector = (event: TraceEvent, line: number) => boolean;

@@ -1,9 +1,9 @@
 /** Registers and Fast Paxos get the same verdict whether their leaders send first or store first. */
+
 import { describe, expect, test } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckerHeader } from '../checker.js';
-import { createChecker, withHeaderDefaults } from '../checker.js';
+import { type CheckerHeader, createChecker, withHeaderDefaults } from '../checker.js';
 import { checkTrace } from '../pipeline.js';
 
 type Fields = Record<string, unknown>;

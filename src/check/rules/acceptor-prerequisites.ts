@@ -1,15 +1,14 @@
 /** Describes the unlogged events that would excuse an acceptor's violation in an incomplete trace. */
+
 import { allows } from '../../../model/guard.js';
 import { didNotVoteAt } from '../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { voteLine } from './context.js';
+import { type CheckerContext, voteLine } from './context.js';
 import { prerequisitesOfForgetting } from './forgotten-votes.js';
-import type { Prerequisite } from './prerequisites.js';
-import { ownEvent } from './prerequisites.js';
+import { type Prerequisite, ownEvent } from './prerequisites.js';
 import { doubtfulChosenReports, prerequisitesOfSubstitute } from './substitute-reports.js';
 
 const omitsNoVoteGuard = {

@@ -7,6 +7,7 @@
  * own-steps.ts (a leader's own promise and vote), stored-entries.ts (entries that are no votes) and
  * shared-ballots.ts (competing leaders).
  */
+
 import { highestPromise, highestVote, highestVoteBelow, maxBal } from '../../../model/history.js';
 import {
   hiddenVoteWasPossible,
@@ -17,16 +18,21 @@ import {
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
-import type { Vote } from '../../../model/types.js';
-import { showVote } from '../../../model/types.js';
+import { type Vote, showVote } from '../../../model/types.js';
 import type { AcceptedEvent, AcceptEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import {
   earlierVotePrerequisite,
   firstPromiseAbove,
   prerequisitesOfReport,
 } from './acceptor-prerequisites.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, highestPromiseLine, isComplete, voteLine } from './context.js';
+import {
+  type CheckerContext,
+  type EventSite,
+  checkRule,
+  highestPromiseLine,
+  isComplete,
+  voteLine,
+} from './context.js';
 import { floorAdvice } from './forgotten-votes.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import {
@@ -36,10 +42,8 @@ import {
   proposesByVote,
   revealOwnVotes,
 } from './own-steps.js';
-import type { Prerequisite } from './prerequisites.js';
-import { leaderMessage, ownEvent } from './prerequisites.js';
-import type { ParsedPromise } from './promise-reports.js';
-import { checkOtherReports, parsePromise } from './promise-reports.js';
+import { type Prerequisite, leaderMessage, ownEvent } from './prerequisites.js';
+import { type ParsedPromise, checkOtherReports, parsePromise } from './promise-reports.js';
 import { checkSharedPromise } from './shared-ballots.js';
 import {
   mayBeStored,
@@ -52,8 +56,7 @@ import {
 import { chosenFlagAdvice } from './substitute-reports.js';
 import { handlePromiseWithoutSlot } from './trimmed-promises.js';
 import { markLatePromise, markLateVote } from './used-exceptions.js';
-import type { Alternative } from './votes.js';
-import { checkVoteValue, recordVote } from './votes.js';
+import { type Alternative, checkVoteValue, recordVote } from './votes.js';
 
 /** Phase 1b: a promise answers a prepare, reports the highest vote, and is below no earlier one. */
 export function onPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {

@@ -1,4 +1,5 @@
 /** Finds out from the whole trace of a consensus instance which node leads each ballot. */
+
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { Trace } from '../../trace/trace.js';
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';

@@ -3,18 +3,18 @@
  * the state even if it violates a rule. If a kind of event is not fully logged, the rules that
  * would report a missing event of that kind are skipped.
  */
+
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
-import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
 import { loggedEventOf } from '../../trace/logged-event.js';
-import type { CheckerContext } from './context.js';
-import { markExercised, isComplete, checkRule } from './context.js';
+import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
 import { countStoredProposal, onAccepted, onNack, onPromise } from './acceptor.js';
-import { onCrash, onRestart, checkRecoveredState, checkOtherEntries } from './recovery.js';
-import { isBareReply, isEmptyResult, onApplied, onDecided, onReplied } from './learner.js';
+import { type CheckerContext, markExercised, isComplete, checkRule } from './context.js';
+import { isUnknownVotesMarker } from './hidden-votes.js';
 import { onAccept, onPrepare } from './leader.js';
+import { isBareReply, isEmptyResult, onApplied, onDecided, onReplied } from './learner.js';
 import { reviewPresumedLeader } from './own-steps.js';
 import { ownEvent } from './prerequisites.js';
-import { isUnknownVotesMarker } from './hidden-votes.js';
+import { onCrash, onRestart, checkRecoveredState, checkOtherEntries } from './recovery.js';
 
 function onState(checker: CheckerContext, event: StateEvent, line: number): void {
   const loggedState = checkOtherEntries(checker, event, line);

@@ -2,20 +2,19 @@
  * The context shared by all rule checks, and `checkRule`, which evaluates one rule and records a
  * finding.
  */
-import type { Guard } from '../../../model/guard.js';
-import { allows, blockedBy } from '../../../model/guard.js';
+
+import { type Guard, allows, blockedBy } from '../../../model/guard.js';
 import { highestPromise } from '../../../model/history.js';
 import type { ExceptionId } from '../../../model/rules/exceptions.js';
-import type { RuleId } from '../../../model/rules/rules.js';
-import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
+import { type RuleId, CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { ExceptionSite, ExceptionUses } from './exception-uses.js';
 import type { Finding } from './finding.js';
-import { CheckState } from './state.js';
-import type { SymbolTable } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import type { ShortQuorum } from './short-quorum.js';
-import type { ExceptionSite, ExceptionUses } from './exception-uses.js';
+import { CheckState } from './state.js';
+import type { SymbolTable } from './symbol-table.js';
 
 /**
  * How often each rule was exercised, by rule id. Every rule has an entry. So has each exception that

@@ -1,8 +1,7 @@
 /** Tracks the votes that an acceptor may have stored but not logged before it crashed. */
-import type { History } from '../../../model/history.js';
-import { hasVote } from '../../../model/history.js';
-import type { Ballot, Vote } from '../../../model/types.js';
-import { sameVote } from '../../../model/types.js';
+
+import { type History, hasVote } from '../../../model/history.js';
+import { type Ballot, type Vote, sameVote } from '../../../model/types.js';
 
 /** The votes that may be unlogged because of a crash. */
 export interface CrashLostVotes {

@@ -1,4 +1,5 @@
 /** Records which events need an exception that the header's `exceptions` does not list. */
+
 import type { ExceptionId } from '../../../model/rules/exceptions.js';
 import type { PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 

@@ -2,6 +2,7 @@
  * Translates Fast Paxos ballots and values into the consecutive numbers that the model checker uses
  * to search for a counterexample.
  */
+
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from './compile.js';

@@ -1,7 +1,7 @@
 /** A rule violation at one line of a trace. */
+
 import type { FailedConjunct } from '../../../model/guard.js';
-import type { Severity } from '../../../model/rules/rules.js';
-import { isSafetySeverity } from '../../../model/rules/rules.js';
+import { type Severity, isSafetySeverity } from '../../../model/rules/rules.js';
 
 export interface Finding {
   readonly line: number;

@@ -2,15 +2,14 @@
  * Applies `mayForgetVote` to a Multi-Paxos promise that has neither a vote nor a floor in a slot. A
  * node knows that the slot is decided once it has decided or compacted it.
  */
+
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { isComplete } from './context.js';
-import type { Prerequisite } from './prerequisites.js';
-import { ownEvent, quorumOfVotes } from './prerequisites.js';
+import { type CheckerContext, isComplete } from './context.js';
+import { type Prerequisite, ownEvent, quorumOfVotes } from './prerequisites.js';
 
 export interface NodeCompaction {
   /** The last slot that a snapshot or trim shows the node to know as decided. */

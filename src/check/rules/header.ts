@@ -1,6 +1,6 @@
 /** Checks the rule that a trace's header can violate without any events. */
-import type { Guard } from '../../../model/guard.js';
-import { blockedBy } from '../../../model/guard.js';
+
+import { type Guard, blockedBy } from '../../../model/guard.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { quorumsIntersect, sharedQuorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import type { Names } from '../../../model/types.js';

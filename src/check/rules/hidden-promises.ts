@@ -8,23 +8,25 @@
  * one pass over the stored justifications. Proposals are treated independently; diagnosis/explain
  * searches for a whole run where that is not enough. Tested in src/check/hidden.slow.test.ts.
  */
-import type { RuleId } from '../../../model/rules/rules.js';
-import type { Justification, AdoptionCase } from '../../../model/justification.js';
-import { narrowByVote, hasJustification, withoutPromise } from '../../../model/justification.js';
-import type { Guard } from '../../../model/guard.js';
-import { allows } from '../../../model/guard.js';
-import type { ProposalContext } from '../../../model/leader.js';
-import { adoptionCases } from '../../../model/leader.js';
+
+import { type Guard, allows } from '../../../model/guard.js';
+import {
+  type Justification,
+  type AdoptionCase,
+  narrowByVote,
+  hasJustification,
+  withoutPromise,
+} from '../../../model/justification.js';
+import { type ProposalContext, adoptionCases } from '../../../model/leader.js';
 import {
   acceptorsReportingBelow,
   highestRememberedBallot,
 } from '../../../model/rules/known-values.js';
-import type { Ballot, Vote } from '../../../model/types.js';
-import { NO_BALLOT, sameVote } from '../../../model/types.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { isComplete, checkRule } from './context.js';
-import type { TrackedJustification } from './state.js';
+import type { RuleId } from '../../../model/rules/rules.js';
+import { type Ballot, type Vote, NO_BALLOT, sameVote } from '../../../model/types.js';
+import { type CheckerContext, type EventSite, isComplete, checkRule } from './context.js';
 import { anyPhase2Event } from './prerequisites.js';
+import type { TrackedJustification } from './state.js';
 
 /**
  * The conditions under which unlogged promises justify a proposal, as separate checks, because each

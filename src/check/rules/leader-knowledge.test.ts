@@ -1,4 +1,5 @@
 /** The exceptions for leaders give one verdict, whatever else the trace logs or omits. */
+
 import { describe, expect, it } from 'vitest';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 

@@ -2,14 +2,16 @@
  * Collects what a leader may know from outside its current ballot. A trace does not show which
  * messages a node received, so the leader may have heard of whatever can have reached it.
  */
+
 import { allows, without } from '../../../model/guard.js';
-import type {
-  Decision,
-  LeaderKnowledge,
-  ProposalAccess,
-  ProposalContext,
+import {
+  type Decision,
+  type LeaderKnowledge,
+  type ProposalAccess,
+  type ProposalContext,
+  lenientLeader,
+  promisesForBallot,
 } from '../../../model/leader.js';
-import { lenientLeader, promisesForBallot } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
 import {
   NO_KNOWLEDGE,
@@ -18,10 +20,8 @@ import {
 } from '../../../model/rules/known-values.js';
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { isComplete, valuesProposedIn } from './context.js';
-import type { Prerequisite } from './prerequisites.js';
-import { ownEvent } from './prerequisites.js';
+import { type CheckerContext, isComplete, valuesProposedIn } from './context.js';
+import { type Prerequisite, ownEvent } from './prerequisites.js';
 import { allowsShortcuts } from './reports.js';
 
 /** `leader` is undefined if the trace does not show which node leads the proposal's ballot. */

@@ -2,19 +2,10 @@
  * Checks the values that learners, leaders and clients report as decided against the values that
  * are chosen.
  */
-import {
-  agreement,
-  countedIsQuorum,
-  decisionHasQuorum,
-  decisionStable,
-  decisionWasPossible,
-  validity,
-} from '../../../model/rules/cluster-rules.js';
-import { repliedSlotIsChosen } from '../../../model/rules/client-rules.js';
+
 import { distinct } from '../../../model/learner.js';
-import { appliedIsDecided } from '../../../model/rules/log-rules.js';
-import type { AcceptorSet } from '../../../model/quorum.js';
 import {
+  type AcceptorSet,
   includesQuorum,
   isFastIn,
   membersOf,
@@ -23,11 +14,23 @@ import {
   sizeOf,
 } from '../../../model/quorum.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
+import { repliedSlotIsChosen } from '../../../model/rules/client-rules.js';
+import {
+  agreement,
+  countedIsQuorum,
+  decisionHasQuorum,
+  decisionStable,
+  decisionWasPossible,
+  validity,
+} from '../../../model/rules/cluster-rules.js';
+import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import { reportedValueIsChosen } from '../../../model/rules/report-rules.js';
 import type { Ballot, Value } from '../../../model/types.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { AppliedEvent, BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext, EventSite } from './context.js';
 import {
+  type CheckerContext,
+  type EventSite,
   acceptLines,
   markException,
   markExercised,
@@ -36,10 +39,8 @@ import {
   checkRule,
 } from './context.js';
 import { isSafetyFinding } from './finding.js';
-import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
-import { maySubstituteHide } from './substitute-reports.js';
-import type { SymbolTable } from './symbol-table.js';
+import { checkProposal } from './leader.js';
 import {
   anyDecision,
   anyPhase2Event,
@@ -49,11 +50,12 @@ import {
   proposalFor,
   quorumOfVotes,
   unknownFastBallots,
+  type Prerequisite,
 } from './prerequisites.js';
-import type { Prerequisite } from './prerequisites.js';
-import { isMultiPaxos } from '../../trace/wire/profiles.js';
-import type { ShortQuorum } from './short-quorum.js';
 import { hasFinalValue } from './reports.js';
+import type { ShortQuorum } from './short-quorum.js';
+import { maySubstituteHide } from './substitute-reports.js';
+import type { SymbolTable } from './symbol-table.js';
 
 /**
  * Checks agreement among all chosen and decided values. The rule is evaluated only if there are

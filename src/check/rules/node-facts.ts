@@ -1,5 +1,4 @@
-import type { Ballot } from '../../../model/types.js';
-import { NO_BALLOT } from '../../../model/types.js';
+import { type Ballot, NO_BALLOT } from '../../../model/types.js';
 
 /**
  * The leader of a ballot. `at` is its node id, and `node` names its incarnation (see

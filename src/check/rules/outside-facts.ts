@@ -1,4 +1,5 @@
 /** Carries facts from the whole replicated log into the trace of one slot, on its header. */
+
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 
 /**

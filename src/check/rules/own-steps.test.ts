@@ -1,4 +1,5 @@
 /** A leader's own promise and vote are its prepare and proposal. */
+
 import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';

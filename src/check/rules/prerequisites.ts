@@ -1,11 +1,16 @@
 /** Describes the events that would have prevented a finding, had they been logged earlier. */
-import { allows } from '../../../model/guard.js';
-import type { Guard } from '../../../model/guard.js';
+
+import { allows, type Guard } from '../../../model/guard.js';
 import { highestVoteBelow } from '../../../model/history.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
-import type { AcceptorSet } from '../../../model/quorum.js';
-import { includesQuorum, majorities, quorumsIn, setOf } from '../../../model/quorum.js';
+import {
+  type AcceptorSet,
+  includesQuorum,
+  majorities,
+  quorumsIn,
+  setOf,
+} from '../../../model/quorum.js';
 import type { Ballot, PromiseMessage, Value, Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from './state.js';

@@ -3,18 +3,33 @@
  * acceptor.ts checks. This file checks what else implementations report: older votes, votes that
  * were never logged, a chosen value (reports.ts) and substitutes (substitute-reports.ts).
  */
+
 import { allows } from '../../../model/guard.js';
 import { highestVoteAmong, highestVoteBelow } from '../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import { promiseOfChosen } from '../../../model/rules/report-rules.js';
-import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
-import { allowsSubstitute, passesOnProposal } from '../../../model/rules/substitute-reports.js';
-import type { PromiseMessage, Value, Vote } from '../../../model/types.js';
-import { sameVote, showVote } from '../../../model/types.js';
+import {
+  type SubstituteContext,
+  allowsSubstitute,
+  passesOnProposal,
+} from '../../../model/rules/substitute-reports.js';
+import {
+  type PromiseMessage,
+  type Value,
+  type Vote,
+  sameVote,
+  showVote,
+} from '../../../model/types.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
 import { earlierVotePrerequisite } from './acceptor-prerequisites.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, markException, markExercised, valuesProposedIn } from './context.js';
+import {
+  type CheckerContext,
+  type EventSite,
+  checkRule,
+  markException,
+  markExercised,
+  valuesProposedIn,
+} from './context.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
 import { checkChosenReport } from './learner.js';

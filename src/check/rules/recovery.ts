@@ -1,24 +1,29 @@
 /** Checks acceptor crashes, and the state logged in `restart` and `state` events. */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
 import { highestVoteAmong, hasVote, highestPromise, highestVote } from '../../../model/history.js';
 import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
-import type { Vote } from '../../../model/types.js';
-import { showVote } from '../../../model/types.js';
+import { type Vote, showVote } from '../../../model/types.js';
 import type { RestartEvent, StateEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { isComplete, checkRule, highestPromiseLine, voteLine } from './context.js';
+import {
+  type CheckerContext,
+  isComplete,
+  checkRule,
+  highestPromiseLine,
+  voteLine,
+} from './context.js';
 import { narrowJustificationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
-import { isNoBallot, translateVotes } from './symbol-table.js';
-import { ownEvent, proposalFor } from './prerequisites.js';
-import { checkChosenReport } from './learner.js';
-import { effectiveChosenReports } from './reports.js';
 import { mayBeLeader } from './leader-knowledge.js';
+import { checkChosenReport } from './learner.js';
 import { highestLedBallot } from './node-facts.js';
 import { revealOwnVotes } from './own-steps.js';
-import { standsForVote } from './stored-entries.js';
+import { ownEvent, proposalFor } from './prerequisites.js';
+import { effectiveChosenReports } from './reports.js';
 import { revealVote } from './revealed-votes.js';
+import { standsForVote } from './stored-entries.js';
+import { isNoBallot, translateVotes } from './symbol-table.js';
 
 type LoggedState = Pick<StateEvent, 'promised' | 'votes'>;
 

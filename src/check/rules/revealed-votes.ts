@@ -1,11 +1,10 @@
 /** Checks the unlogged votes that a promise or a recovered state reveals. */
+
 import { hasVote } from '../../../model/history.js';
 import { hiddenVoteWasPossible } from '../../../model/rules/acceptor-rules.js';
-import type { Vote } from '../../../model/types.js';
-import { showVote } from '../../../model/types.js';
+import { type Vote, showVote } from '../../../model/types.js';
 import { earlierVotePrerequisite } from './acceptor-prerequisites.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, highestPromiseLine } from './context.js';
+import { type CheckerContext, type EventSite, checkRule, highestPromiseLine } from './context.js';
 import { hiddenVoteContext } from './hidden-votes.js';
 import { markIfInterrupted } from './used-exceptions.js';
 import { checkVoteValue, recordVote } from './votes.js';

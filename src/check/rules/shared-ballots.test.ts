@@ -1,4 +1,5 @@
 /** Leaders that compete for shared ballots, in both orders, alone and in a replicated log. */
+
 import { describe, expect, it } from 'vitest';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';
 import { eventsOf } from '../../trace-generator/notation.js';

@@ -1,10 +1,16 @@
 /** Checks phase 1 of the ballots for which leaders compete (S10 of spec/synod.md). */
+
 import { promisesForBallot } from '../../../model/leader.js';
 import { promisedToOneLeader } from '../../../model/rules/cluster-rules.js';
 import type { Ballot } from '../../../model/types.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, isComplete, markException } from './context.js';
+import {
+  type CheckerContext,
+  type EventSite,
+  checkRule,
+  isComplete,
+  markException,
+} from './context.js';
 import type { CheckedPromise } from './state.js';
 
 const NAME_THE_LEADER =

@@ -1,4 +1,5 @@
 /** Describes the acceptors that a proposal or decision relied on, when they are no quorum. */
+
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import type { Finding } from './finding.js';
 

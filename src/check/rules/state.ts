@@ -3,24 +3,43 @@
  * lines. Each acceptor's state is the one that the reference acceptor would have after sending the
  * same replies.
  */
-import type { AcceptorState } from '../../../model/acceptor.js';
-import { referenceParts } from '../../../model/acceptor.js';
+
+import { type AcceptorState, referenceParts } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
+import {
+  type Appender,
+  type History,
+  EMPTY_HISTORY,
+  hasVote,
+  highestPromise,
+  addReplyWith,
+} from '../../../model/history.js';
 import type { Justification } from '../../../model/justification.js';
-import type { Appender, History } from '../../../model/history.js';
-import { EMPTY_HISTORY, hasVote, highestPromise, addReplyWith } from '../../../model/history.js';
 import type { Decision } from '../../../model/leader.js';
 import type { Tally } from '../../../model/learner.js';
-import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
-import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  includesQuorum,
+  quorumsIn,
+  setOf,
+} from '../../../model/quorum.js';
 import { promiseMonotone, promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../model/types.js';
-import { sameVote } from '../../../model/types.js';
-import type { BallotOwner } from './node-facts.js';
-import { NodeFacts } from './node-facts.js';
-import type { CrashLostVotes } from './crash-lost-votes.js';
-import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './crash-lost-votes.js';
+import {
+  type Ballot,
+  type PromiseMessage,
+  type Reply,
+  type Value,
+  type Vote,
+  sameVote,
+} from '../../../model/types.js';
+import {
+  type CrashLostVotes,
+  NO_CRASH_LOST_VOTES,
+  crashLostVotesAfterCrash,
+} from './crash-lost-votes.js';
+import { type BallotOwner, NodeFacts } from './node-facts.js';
 
 /** A promise in the checker's state, marked if the promise alone justifies a proposal. */
 export interface CheckedPromise extends PromiseMessage {

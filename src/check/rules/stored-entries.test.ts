@@ -1,11 +1,12 @@
 /** An `accepted` that cannot be a vote is a stored entry if the trace shows its source. */
+
 import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import type { Trust } from '../evidence/types.js';
-import type { CheckResult } from '../types/result.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
+import type { CheckResult } from '../types/result.js';
 
 const VOTED_X = [
   'n2 prepare 1',

@@ -1,4 +1,5 @@
 /** Tells diagrams and reports which `accepted` events the checker reads as stored entries. */
+
 import { isWholeLog } from '../../trace/wire/profiles.js';
 import { checkEvent } from './check-event.js';
 import type { CompiledTrace } from './compile.js';

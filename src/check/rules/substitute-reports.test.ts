@@ -1,4 +1,5 @@
 /** The exceptions for colocated nodes blame no correct node, whatever the trace logs or omits. */
+
 import { describe, expect, it } from 'vitest';
 import { range } from '../../../model/util/lists.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';

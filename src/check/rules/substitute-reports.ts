@@ -2,6 +2,7 @@
  * Applies the exceptions of model/rules/substitute-reports.ts to a trace. A report counts as a vote
  * wherever the node can have cast that vote unlogged, and as a substitute only otherwise.
  */
+
 import { allows } from '../../../model/guard.js';
 import { hasVote, highestVoteAmong } from '../../../model/history.js';
 import { includesQuorum } from '../../../model/quorum.js';
@@ -9,8 +10,8 @@ import {
   hiddenVoteWasPossible,
   promiseReportsHighestVote,
 } from '../../../model/rules/acceptor-rules.js';
-import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
 import {
+  type SubstituteContext,
   allowsSubstitute,
   keepsChosenVote,
   listsOlderProposal,
@@ -18,14 +19,12 @@ import {
 } from '../../../model/rules/substitute-reports.js';
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { PromiseEvent, PromiseVote, TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { isComplete, valuesProposedIn } from './context.js';
+import { type CheckerContext, isComplete, valuesProposedIn } from './context.js';
 import { hiddenVoteContext, mayBeUnloggedVote, possibleQuorums } from './hidden-votes.js';
 import { mayBeLeader } from './leader-knowledge.js';
 import { isProposalJustified } from './leader.js';
 import { highestLedBallot } from './node-facts.js';
-import type { Prerequisite } from './prerequisites.js';
-import { ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
+import { type Prerequisite, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 import { allowsShortcuts, chosenReportsIn } from './reports.js';
 import { translateVotes } from './symbol-table.js';
 

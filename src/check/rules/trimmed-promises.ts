@@ -1,10 +1,10 @@
 /** Checks Multi-Paxos promises that leave out a slot because the acceptor has compacted it. */
+
 import { highestVote } from '../../../model/history.js';
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import { showVote } from '../../../model/types.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
-import type { CheckerContext } from './context.js';
-import { checkRule, isComplete, voteLine } from './context.js';
+import { type CheckerContext, checkRule, isComplete, voteLine } from './context.js';
 import { compactedBy, forgetsVote, isForgettable } from './forgotten-votes.js';
 import { quorumOfVotes } from './prerequisites.js';
 

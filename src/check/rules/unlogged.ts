@@ -1,4 +1,5 @@
 /** Finds the rules that go unchecked because a kind of event is not logged completely. */
+
 import { RULE_ATTRIBUTES } from '../../../model/rules/attributes.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 

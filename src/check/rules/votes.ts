@@ -1,14 +1,21 @@
 /** The steps that logged votes (acceptor.ts) share with unlogged ones (revealed-votes.ts). */
+
 import { didNotVoteAt, hasVote } from '../../../model/history.js';
 import { oneVotePerBallot, voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
-import type { CheckerContext, EventSite } from './context.js';
-import { acceptLines, checkRule, isComplete, valuesProposedIn, voteLine } from './context.js';
+import {
+  type CheckerContext,
+  type EventSite,
+  acceptLines,
+  checkRule,
+  isComplete,
+  valuesProposedIn,
+  voteLine,
+} from './context.js';
 import { narrowJustificationsByVote } from './hidden-promises.js';
 import { checkProposal } from './leader.js';
 import { checkChosenAfterVote } from './learner.js';
-import type { Prerequisite } from './prerequisites.js';
-import { proposalFor } from './prerequisites.js';
+import { type Prerequisite, proposalFor } from './prerequisites.js';
 
 /** Another way in which an event that is no valid vote could have been valid. */
 export interface Alternative {

@@ -1,17 +1,20 @@
 /** Records the findings about commands, and which of them unlogged events could explain. */
+
+import { type Guard, allows } from '../../../model/guard.js';
 import type { RuleId } from '../../../model/rules/rules.js';
-import type { Guard } from '../../../model/guard.js';
-import { allows } from '../../../model/guard.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { Resolution } from '../evidence/resolution.js';
-import { resolveAll } from '../evidence/resolution.js';
-import type { CheckerContext, ViolationDetails } from '../rules/context.js';
-import { checkRule, isComplete } from '../rules/context.js';
+import { type Resolution, resolveAll } from '../evidence/resolution.js';
+import {
+  type CheckerContext,
+  type ViolationDetails,
+  checkRule,
+  isComplete,
+} from '../rules/context.js';
 import type { UnresolvedFinding } from '../types/analysis.js';
-import type { UnchosenSlot } from './covered-slots.js';
 import type { ChosenLog } from './chosen-log.js';
 import type { Site } from './command-store.js';
+import type { UnchosenSlot } from './covered-slots.js';
 
 export type EventKind = TraceEvent['kind'];
 

@@ -3,14 +3,13 @@
  * Each slot is examined once, for the first event that covers it. Whether an unchosen slot is a
  * violation is decided at the end, when the start and the gaps of the trace are known.
  */
+
 import { snapshotIsChosen } from '../../../model/rules/log-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { MissingEvents, Resolution } from '../evidence/resolution.js';
-import { resolveAll } from '../evidence/resolution.js';
-import type { CheckerContext } from '../rules/context.js';
-import { checkRule } from '../rules/context.js';
+import { type MissingEvents, type Resolution, resolveAll } from '../evidence/resolution.js';
+import { type CheckerContext, checkRule } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 
 const RULE = 'snapshot-is-chosen';

@@ -2,11 +2,11 @@
  * Compares the commands of the slots below a declared `since`. Any event may be missing there, so
  * they are stored apart from the later slots, whose checks draw conclusions from absent lines.
  */
+
 import { Batches } from './batches.js';
 import type { ChosenLog } from './chosen-log.js';
 import type { CommandFindings } from './command-findings.js';
-import type { Step } from './command-store.js';
-import { CommandStore } from './command-store.js';
+import { type Step, CommandStore } from './command-store.js';
 
 export class EarlySlots {
   readonly store: CommandStore;

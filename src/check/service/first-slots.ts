@@ -2,6 +2,7 @@
  * Checks that a replica begins with the first slot of the run. Implementations number slots from
  * anywhere, so only a lower slot whose chosen value needs applying shows that a replica began late.
  */
+
 import { appliedInOrder } from '../../../model/rules/log-rules.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { ChosenLog } from './chosen-log.js';

@@ -1,8 +1,8 @@
 /** Tracks the values of a replicated log that belong to no slot: client proposals and the no-op. */
-import type { Limits } from '../evidence/limits.js';
-import { limitOf, memoryLimitHint } from '../evidence/limits.js';
+
 import { LimitError } from '../../base/base.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
+import { type Limits, limitOf, memoryLimitHint } from '../evidence/limits.js';
 import { keyOfValue } from '../symbols/streaming-symbols.js';
 import { isDigestKey } from '../symbols/value-digests.js';
 

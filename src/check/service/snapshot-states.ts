@@ -1,12 +1,12 @@
 /** Checks `snapshots-agree`. Memory is bounded by a window of recent snapshots. */
+
 import { snapshotsAgree } from '../../../model/rules/log-rules.js';
 import { shortenWithDigest } from '../../trace/parse/show.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { SnapshotEvent } from '../../trace/wire/wire.js';
 import { RecentMap } from '../clients/recent-map.js';
 import type { PassedOverLines } from '../evidence/passed-over.js';
-import type { CheckerContext } from '../rules/context.js';
-import { checkRule } from '../rules/context.js';
+import { type CheckerContext, checkRule } from '../rules/context.js';
 
 interface FirstSnapshot {
   readonly at: string;

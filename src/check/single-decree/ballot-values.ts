@@ -1,8 +1,9 @@
 /** Guesses the values of ballots for which no event logs a value. */
+
 import { ballotOrder } from '../../trace/wire/ballots.js';
+import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 import { lacksValue, UNLOGGED_VALUE, votesOf } from './partial-events.js';
 
 /** The proposed value of each ballot, by ballot key. */

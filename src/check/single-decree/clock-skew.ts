@@ -4,20 +4,18 @@
  * violations may be artefacts of the wrong order. Clock skew does not affect the order of each
  * node's own events.
  */
+
 import { hasTrait } from '../../../model/rules/attributes.js';
 import type { PartEvent } from '../../trace/node-cursor.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Analysis, UnresolvedFinding } from '../types/analysis.js';
-import { isClean, isExcused } from '../types/analysis.js';
-import type { CheckContext } from '../types/profile.js';
-import type { ClockSkew } from '../types/result.js';
 import { findViolations } from '../diagnosis/contradiction.js';
 import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
-import type { MergedTrace } from '../ordering/linearize.js';
-import { linearize } from '../ordering/linearize.js';
+import { type MergedTrace, linearize } from '../ordering/linearize.js';
 import { compileTrace } from '../rules/compile.js';
-import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
+import { type Finding, isSafetyFinding } from '../rules/finding.js';
+import { type Analysis, type UnresolvedFinding, isClean, isExcused } from '../types/analysis.js';
+import type { CheckContext } from '../types/profile.js';
+import type { ClockSkew } from '../types/result.js';
 import { analyzeDecision } from './decision.js';
 
 /** Traces with more events than this limit are not reordered to correct clock skew. */

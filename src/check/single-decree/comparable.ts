@@ -1,11 +1,12 @@
 /**
  * Detects consensus instances in which agreement cannot be checked, because values are not logged.
  */
+
 import { includesQuorum } from '../../../model/quorum.js';
 import type { Trace } from '../../trace/trace.js';
 import { compileTrace } from '../rules/compile.js';
-import { votesOf } from './partial-events.js';
 import { asLogged } from './infer-fields.js';
+import { votesOf } from './partial-events.js';
 
 /**
  * Returns true if one ballot is chosen, a later ballot has a proposal, and the value of at least

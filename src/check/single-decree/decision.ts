@@ -7,18 +7,18 @@
  * explain every violation found, a second pass assumes that events of any kind may be missing. The
  * second pass finds the contradictions that no missing event explains.
  */
-import { limitOf, scaledByLimit } from '../evidence/limits.js';
-import { isFastPaxos } from '../../trace/wire/profiles.js';
+
 import type { Trace } from '../../trace/trace.js';
+import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { Analysis } from '../types/analysis.js';
-import { mayBeExcused, withProbableCause } from '../types/analysis.js';
-import type { CheckOptions } from '../types/result.js';
-import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { isPlausibleTrim, silentTrimLines, withFloorsAt } from '../diagnosis/silent-trims.js';
+import { limitOf, scaledByLimit } from '../evidence/limits.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import { isSafetyFinding } from '../rules/finding.js';
+import { withOutsideFacts } from '../rules/outside-facts.js';
+import { type Analysis, mayBeExcused, withProbableCause } from '../types/analysis.js';
+import { type CheckOptions, createImpactBudget } from '../types/result.js';
 import { onlyDecisions } from './decisions-only.js';
 import {
   dependsOnValues,
@@ -27,12 +27,11 @@ import {
   withoutGuessedCounterexample,
   withoutUnknownValues,
 } from './guessed-values.js';
-import { withOutsideFacts } from '../rules/outside-facts.js';
 import { withHiddenEvents } from './hidden-events.js';
+import { asLogged, inferOmittedFields } from './infer-fields.js';
 import { readDecision } from './reading.js';
 import { readWithRememberedProposals } from './remembered-proposals.js';
 import { allowingUnloggedTrims } from './unlogged-trims.js';
-import { asLogged, inferOmittedFields } from './infer-fields.js';
 
 export interface DecisionOptions extends CheckOptions {
   /**

@@ -3,6 +3,7 @@
  * with each other. Missing events cannot be inferred in Fast Paxos: a fast ballot can have many
  * values, and only its leader's message shows that it is fast.
  */
+
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 const KINDS_THAT_MUST_AGREE: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);

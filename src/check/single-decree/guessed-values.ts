@@ -1,12 +1,12 @@
 /** Separates what a trace shows from what follows only from the guessed values of its ballots. */
+
 import { hasTrait } from '../../../model/rules/attributes.js';
 import type { Trace } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { UnknownImpact } from '../diagnosis/impact-search.js';
 import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
-import type { Analysis } from '../types/analysis.js';
-import { hasCounterexample } from '../types/analysis.js';
+import { type Analysis, hasCounterexample } from '../types/analysis.js';
 import { BallotValueGuesser } from './ballot-values.js';
 import { asLogged } from './infer-fields.js';
 import { votesOf } from './partial-events.js';

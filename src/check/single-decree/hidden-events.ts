@@ -9,45 +9,45 @@
  * leader rules identify the violated rule. Tested in explain.slow.test.ts and
  * src/check/hidden.slow.test.ts.
  */
-import { highestVoteAmong } from '../../../model/history.js';
-import { limitOf } from '../evidence/limits.js';
+
 import { blockedBy } from '../../../model/guard.js';
-import { someRunExplains } from '../../../model/rules/unlogged-step-rules.js';
+import { highestVoteAmong } from '../../../model/history.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
+import { someRunExplains } from '../../../model/rules/unlogged-step-rules.js';
 import { showVote } from '../../../model/types.js';
 import { minimizeList } from '../../base/minimize.js';
+import { isNoBallot } from '../../check/rules/symbol-table.js';
+import { loggedEventOf } from '../../trace/logged-event.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { loggedEventOf } from '../../trace/logged-event.js';
-import { isNoBallot } from '../../check/rules/symbol-table.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import { compileTrace } from '../rules/compile.js';
-import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
-import { searchImpact } from '../diagnosis/impact-search.js';
+import { type Visibility, anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
 import { findViolations } from '../diagnosis/contradiction.js';
-import type {
-  ExplanationBudget,
-  ExplanationOutcome,
-} from '../diagnosis/explain/find-explanation.js';
 import {
+  type AssumedException,
+  type Leniency,
+  ASSUMED_EXCEPTIONS,
+} from '../diagnosis/explain/choices.js';
+import { extractFacts } from '../diagnosis/explain/facts.js';
+import {
+  type ExplanationBudget,
+  type ExplanationOutcome,
   explainsItself,
   findExplanation,
   needsExplanationSearch,
 } from '../diagnosis/explain/find-explanation.js';
-import type { AssumedException, Leniency } from '../diagnosis/explain/choices.js';
-import { ASSUMED_EXCEPTIONS } from '../diagnosis/explain/choices.js';
-import { extractFacts } from '../diagnosis/explain/facts.js';
-import type { Witness } from '../diagnosis/explain/witness.js';
-import { continueWitness } from '../diagnosis/explain/witness.js';
-import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
-import type { CheckOptions } from '../types/result.js';
-import { createImpactBudget } from '../types/result.js';
+import { type Witness, continueWitness } from '../diagnosis/explain/witness.js';
+import {
+  type Consequence,
+  type ImpactSearchLimits,
+  searchImpact,
+} from '../diagnosis/impact-search.js';
+import { limitOf } from '../evidence/limits.js';
+import { type CompiledTrace, compileTrace } from '../rules/compile.js';
+import { type Finding, isSafetyFinding } from '../rules/finding.js';
 import { translateVotes } from '../rules/symbol-table.js';
 import type { Analysis } from '../types/analysis.js';
-import type { Visibility } from '../diagnosis/classify.js';
-import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
+import { type CheckOptions, createImpactBudget } from '../types/result.js';
 import { allGuesses, asLogged } from './infer-fields.js';
 
 /** The kinds of unlogged event that the search may assume in order to explain a trace. */

@@ -2,26 +2,23 @@
  * For each definite violation in one consensus instance, searches for a continuation of the run
  * that violates agreement or validity.
  */
+
 import { hasTrait } from '../../../model/rules/attributes.js';
 import type { Value, Vote } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import type { Limits } from '../evidence/limits.js';
-import { limitOf } from '../evidence/limits.js';
-import type { ImpactSearchBudget } from '../types/result.js';
-import type { ClassifyingContext } from '../diagnosis/classify.js';
-import type { Consequence } from '../diagnosis/impact-search.js';
-import { searchImpact, IMPACT_SEVERITY } from '../diagnosis/impact-search.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import type { CheckerContext } from '../rules/context.js';
-import { createCheckerContext } from '../rules/context.js';
-import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/check-event.js';
-import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
+import type { ClassifyingContext } from '../diagnosis/classify.js';
 import { findExplanation } from '../diagnosis/explain/find-explanation.js';
 import { continueWitness } from '../diagnosis/explain/witness.js';
+import { type Consequence, searchImpact, IMPACT_SEVERITY } from '../diagnosis/impact-search.js';
 import { isFlexibleRun } from '../diagnosis/used-quorums.js';
+import { type Limits, limitOf } from '../evidence/limits.js';
+import { checkEvent } from '../rules/check-event.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { type CheckerContext, createCheckerContext } from '../rules/context.js';
+import { type Finding, isSafetyFinding } from '../rules/finding.js';
+import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
+import type { ImpactSearchBudget } from '../types/result.js';
 
 /**
  * The searches that found no counterexample, by their cause. The slots of a trace share them along

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CheckResult } from '../testing/harness.js';
-import { checkWithBlindSpots } from '../testing/harness.js';
+import { type CheckResult, checkWithBlindSpots } from '../testing/harness.js';
 
 const HEADER = buildHeader({
   version: '1.1',

@@ -3,23 +3,20 @@
  * proposal, and a promise without a report reports the correct vote. If no event gives a ballot's
  * value, up to MAX_GUESSES assignments are tried until one explains the trace.
  */
+
+import { derivedFrom } from '../../trace/logged-event.js';
 import type { Trace } from '../../trace/trace.js';
 import type { PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { derivedFrom } from '../../trace/logged-event.js';
-import { isSafetyFinding } from '../rules/finding.js';
-import { compileTrace } from '../rules/compile.js';
-
-import type { MergedTrace, PartsToMerge } from '../ordering/linearize.js';
-import { linearize } from '../ordering/linearize.js';
-import { isPartiallyLogged, votesOf, withValues } from './partial-events.js';
-import type { Visibility } from '../diagnosis/classify.js';
-import { createClassifyingContext } from '../diagnosis/classify.js';
+import { type Visibility, createClassifyingContext } from '../diagnosis/classify.js';
 import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
-import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
+import { type MergedTrace, type PartsToMerge, linearize } from '../ordering/linearize.js';
 import { checkEvent } from '../rules/check-event.js';
+import { compileTrace } from '../rules/compile.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
+import { type ValuesByBallot, BallotValueGuesser } from './ballot-values.js';
 import { mayEndPhase1Early, needsPromises } from './needs-promises.js';
-import type { ValuesByBallot } from './ballot-values.js';
-import { BallotValueGuesser } from './ballot-values.js';
+import { isPartiallyLogged, votesOf, withValues } from './partial-events.js';
 
 /** One guess at all omitted fields: the resulting header, and a function that fills in an event. */
 interface Completion {

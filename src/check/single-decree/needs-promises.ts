@@ -3,11 +3,11 @@
  * detects when dropping such promises would hide a violation that does not depend on the reported
  * vote.
  */
+
 import { includesQuorum } from '../../../model/quorum.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import { compileTrace } from '../rules/compile.js';
+import { type CompiledTrace, compileTrace } from '../rules/compile.js';
 import { notationOf } from '../rules/reports.js';
 import { isNoBallot } from '../rules/symbol-table.js';
 

@@ -2,10 +2,11 @@
  * Handles partially logged events, which omit a value or the vote that a promise reports. Rules
  * that depend on the omitted fields do not count towards rule coverage.
  */
+
 import { attributesOf, hasTrait } from '../../../model/rules/attributes.js';
 import type { TraceAssumptions } from '../../trace/trace.js';
-import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
 import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
+import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
 import type { ExerciseCounts } from '../rules/context.js';
 import type { Analysis } from '../types/analysis.js';
 import { isTested, findUntestedRules } from '../types/result.js';

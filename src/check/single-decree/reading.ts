@@ -2,29 +2,31 @@
  * Makes one pass over the trace of a consensus instance: checks each event against the rules, and
  * selects the findings to report.
  */
+
 import type { Trace } from '../../trace/trace.js';
-import type { Analysis } from '../types/analysis.js';
-import type { CheckOptions } from '../types/result.js';
+import type { PromiseVote, TraceEvent } from '../../trace/wire/wire.js';
 import {
+  type ClassifyingContext,
+  type Visibility,
+  createClassifyingContext,
+} from '../diagnosis/classify.js';
+import { minimalCoreOf } from '../diagnosis/contradiction.js';
+import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
+import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
+import { checkEvent } from '../rules/check-event.js';
+import { type CompiledTrace, compileTrace } from '../rules/compile.js';
+import type { CheckerContext } from '../rules/context.js';
+import { type Finding, firstOfEachRule, isSafetyFinding } from '../rules/finding.js';
+import { findHeaderViolation } from '../rules/header.js';
+import { rulesLackingEvents } from '../rules/unlogged.js';
+import type { Analysis } from '../types/analysis.js';
+import {
+  type CheckOptions,
   isTested,
   MAX_REPORTED_VIOLATIONS,
   createImpactBudget,
   findUntestedRules,
 } from '../types/result.js';
-import type { ClassifyingContext, Visibility } from '../diagnosis/classify.js';
-import { createClassifyingContext } from '../diagnosis/classify.js';
-import type { PromiseVote, TraceEvent } from '../../trace/wire/wire.js';
-import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
-import { minimalCoreOf } from '../diagnosis/contradiction.js';
-import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
-import type { CompiledTrace } from '../rules/compile.js';
-import { compileTrace } from '../rules/compile.js';
-import type { CheckerContext } from '../rules/context.js';
-import type { Finding } from '../rules/finding.js';
-import { firstOfEachRule, isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/check-event.js';
-import { findHeaderViolation } from '../rules/header.js';
-import { rulesLackingEvents } from '../rules/unlogged.js';
 import { ImpactSearch } from './impact.js';
 
 /** Checks the events in their order. Without `visibility`, every finding is definite. */

@@ -5,6 +5,7 @@
  * that omits proposals shows nothing of it. Whether it can have existed also depends on later
  * events, so the event-by-event rules report the value, and the search for unlogged events decides.
  */
+
 import type { Trace } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';

@@ -2,6 +2,7 @@
  * Analyses a run that has a single consensus instance. The `synod`, `fast` and `register` profiles
  * share this analysis.
  */
+
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
@@ -11,8 +12,8 @@ import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { hasIncomparableValues } from './comparable.js';
 import { analyzeDecision } from './decision.js';
-import { OmissionCounter, withoutAssumedCoverage } from './partial-events.js';
 import { linearizeWithInferredFields, inferOmittedFields } from './infer-fields.js';
+import { OmissionCounter, withoutAssumedCoverage } from './partial-events.js';
 
 const withAbsentLeader = <Run extends Pick<Trace, 'header'>>(run: Run, spots: BlindSpots): Run =>
   spots.mayLackLeader

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkAll } from '../../index.js';
 import { sampleOf } from '../../testing/sample.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
-import type { LogEvent } from '../testing/log.js';
-import { ORDERS, uncutLog } from '../testing/log.js';
+import { type LogEvent, ORDERS, uncutLog } from '../testing/log.js';
 import { singleFile } from '../testing/ndjson.js';
 
 const ENTRY = { ballot: 1, slot: 1, value: 'x' };

@@ -2,6 +2,7 @@
  * A Multi-Paxos node that restarts without a vote may have lost it, or may have trimmed its slot.
  * Only a complete record of the node's `trim` events tells which.
  */
+
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';

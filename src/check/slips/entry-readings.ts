@@ -1,14 +1,13 @@
 /** The reading of an `accepted` event as a decision that its node has fetched. */
-import type { AcceptorSet } from '../../../model/quorum.js';
-import { includesQuorum, setOf } from '../../../model/quorum.js';
+
+import { type AcceptorSet, includesQuorum, setOf } from '../../../model/quorum.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { isWholeLog, traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import { acceptorsOf, quorumsOf } from '../rules/compile.js';
 import { allowsShortcuts } from '../rules/reports.js';
-import type { FailedRun, Reading, Run } from './reading.js';
-import { rewriteEvents } from './reading.js';
+import { type FailedRun, type Reading, type Run, rewriteEvents } from './reading.js';
 
 /** Returns the lines that accept an already chosen value, in an old ballot or without a proposal. */
 function findFetchedEntries({ header, events }: Run): Set<number> {

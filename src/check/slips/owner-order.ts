@@ -1,8 +1,8 @@
 /** The reading of pairs whose ties are broken in another order than that of their owners. */
+
 import type { Index } from '../../trace/wire/wire.js';
 import { nodeAndBallot } from './protocol-readings.js';
-import type { FailedRun, Reading, Run } from './reading.js';
-import { eventsOfKind } from './reading.js';
+import { type FailedRun, type Reading, type Run, eventsOfKind } from './reading.js';
 
 /** The slots in which an acceptor has taken each owner's ballot. `undefined` stands for all. */
 type SlotsByOwner = Map<string, Set<Index | undefined>>;

@@ -1,7 +1,7 @@
 /** The reading of an acceptor that reports the initial values of its variables as a vote. */
+
 import { showValue } from '../clients/violation.js';
-import type { FailedRun, Reading } from './reading.js';
-import { eventsOfKind, rewriteEvents } from './reading.js';
+import { type FailedRun, type Reading, eventsOfKind, rewriteEvents } from './reading.js';
 import { isEmpty } from './value-readings.js';
 
 function isPlaceholder({

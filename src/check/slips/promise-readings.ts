@@ -1,12 +1,11 @@
 /** Readings of a Multi-Paxos promise that reports less than it covers. */
+
 import { groupBy } from '../../../model/util/lists.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
-import type { EntryFields } from '../clients/verbatim.js';
-import { isDecisionKind } from '../clients/verbatim.js';
+import { type EntryFields, isDecisionKind } from '../clients/verbatim.js';
 import { nodeAndBallot } from './protocol-readings.js';
-import type { FailedRun, Reading, Run } from './reading.js';
-import { eventsOfKind, rewriteEvents } from './reading.js';
+import { type FailedRun, type Reading, type Run, eventsOfKind, rewriteEvents } from './reading.js';
 
 /** What a node has logged in a slot. */
 interface Entry {

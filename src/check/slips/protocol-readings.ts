@@ -1,4 +1,5 @@
 /** Readings of the ballots, promises, votes and snapshots of a run. */
+
 import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
@@ -6,8 +7,13 @@ import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
 import { whyNotShared } from '../../trace/wire/validate.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { FailedRun, Reading } from './reading.js';
-import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
+import {
+  type FailedRun,
+  type Reading,
+  eventsOfKind,
+  placeOfDeclarations,
+  rewriteEvents,
+} from './reading.js';
 
 export const nodeAndBallot = ({ at, ballot }: { at: string; ballot?: unknown }): string =>
   canonicalJson([at, ballot ?? null]);

@@ -1,4 +1,5 @@
 /** A *slip* is a mistake in how a run was reported. A *reading* is the run with one slip corrected. */
+
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { Finding } from '../rules/finding.js';

@@ -1,11 +1,11 @@
 /** Readings of promises that a storage hook has logged, which sees writes and not replies. */
+
 import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { AcceptedEvent, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
 import { ledBallots, nodeAndBallot } from './protocol-readings.js';
-import type { FailedRun, Reading, Run } from './reading.js';
-import { eventsOfKind, rewriteEvents } from './reading.js';
+import { type FailedRun, type Reading, type Run, eventsOfKind, rewriteEvents } from './reading.js';
 
 const ballotAndSlot = ({ ballot, slot }: Pick<PromiseEvent, 'ballot' | 'slot'>): string =>
   canonicalJson([ballot, slot ?? null]);

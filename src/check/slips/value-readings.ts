@@ -1,10 +1,16 @@
 /** Readings of a value that no client proposed. */
+
+import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { TracedEvent } from '../../trace/trace.js';
 import { showValue } from '../clients/violation.js';
-import type { FailedRun, Reading } from './reading.js';
-import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
+import {
+  type FailedRun,
+  type Reading,
+  eventsOfKind,
+  placeOfDeclarations,
+  rewriteEvents,
+} from './reading.js';
 
 const entriesOf = (run: FailedRun) =>
   eventsOfKind(run, 'accept', 'accepted', 'chosen', 'decided', 'applied');

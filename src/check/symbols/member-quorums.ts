@@ -1,4 +1,5 @@
 /** Translates the quorums of a `configure` event. */
+
 import type { EpochConfigureEvent } from '../../trace/wire/slots.js';
 import type { QuorumRule } from '../../trace/wire/wire.js';
 

@@ -2,17 +2,17 @@
  * The symbol table for streaming checks, which maps a trace's values and ballots to numbers. It
  * describes one slot at a time, without knowing the events still to come.
  */
-import { isExactNumber, parseWideJson } from '../../base/exact-json.js';
-import { needsPhase1 } from '../../../model/rules/cluster-rules.js';
+
 import type { Quorums } from '../../../model/quorum.js';
-import type { Ballot, Names, Value } from '../../../model/types.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+import { needsPhase1 } from '../../../model/rules/cluster-rules.js';
+import { type Ballot, type Names, type Value, PLAIN_NAMES } from '../../../model/types.js';
+import { isExactNumber, parseWideJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { leaderNamedBy } from '../rules/ballot-leaders.js';
 import { acceptorsOf, ballotsIn, quorumsOf } from '../rules/compile.js';
-import { BallotRanks, localNumberOf } from './ranks.js';
 import type { SymbolTable } from '../rules/symbol-table.js';
+import { BallotRanks, localNumberOf } from './ranks.js';
 
 /** The prefix of keys for values that are not plain strings. */
 const JSON_KEY_PREFIX = '\0';

@@ -2,8 +2,15 @@
  * Determines where the brute-force test oracle may insert unlogged events into a log. It follows
  * the specification and shares no code with the checker.
  */
-import type { Kind, GeneratedLog, LogEvent, NodeId } from './log.js';
-import { NODES, positionOf } from './log.js';
+
+import {
+  type Kind,
+  type GeneratedLog,
+  type LogEvent,
+  type NodeId,
+  NODES,
+  positionOf,
+} from './log.js';
 
 /**
  * The position of the oracle's search: the number of events consumed from each logged event

@@ -4,7 +4,9 @@
  * it may omit, and applies the rules of spec/synod.md literally, over plain sets. It shares no code
  * with the checker, and handles only short traces with integer ballots.
  */
+
 import type { Trace } from '../../trace/trace.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 import type {
   AcceptEvent,
   DecidedEvent,
@@ -13,7 +15,6 @@ import type {
   RestartEvent,
   TraceEvent,
 } from '../../trace/wire/wire.js';
-import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 
 /**
  * Maps a ballot to its value. The rules in spec/synod.md (S6 and S11) allow at most one value per

@@ -2,6 +2,7 @@
  * Searches for a correct run that contains a log's events, by interleaving them with unlogged
  * events wherever the log may be missing some.
  */
+
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { LogEvent } from './log.js';
 

@@ -1,12 +1,22 @@
 /** Applies the erasures of conformance/self-tests/erasure to the small runs that the oracle can search. */
+
 import type fc from 'fast-check';
 import { erasuresFor } from '../../../conformance/self-tests/erasure/cases.js';
-import type { Erasure } from '../../../conformance/self-tests/erasure/erasures.js';
-import { erase, removesLine } from '../../../conformance/self-tests/erasure/erasures.js';
+import {
+  type Erasure,
+  erase,
+  removesLine,
+} from '../../../conformance/self-tests/erasure/erasures.js';
 import type { Run } from '../../../conformance/self-tests/erasure/run.js';
 import { OracleBlindSpots } from './blind-spots.js';
-import type { GeneratedLog, Kind, LogEvent, Order, SimulatedRun } from './log.js';
-import { NODES } from './log.js';
+import {
+  type GeneratedLog,
+  type Kind,
+  type LogEvent,
+  type Order,
+  type SimulatedRun,
+  NODES,
+} from './log.js';
 
 export const asRun = ({ profile, complete, events }: SimulatedRun): Run => ({
   header: { profile, complete, nodes: NODES.map((id) => ({ id, roles: ['acceptor'] })) },

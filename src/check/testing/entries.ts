@@ -1,4 +1,5 @@
 /** Replicated logs of the `whole-log` profile, as the list of their entries' ballots. */
+
 import type { LogEnd } from './log.js';
 
 export type Entries = readonly number[];

@@ -2,16 +2,16 @@
  * Test helpers that run the checker. Most use the `harness` trust level, which assumes that no
  * events are missing at the start or end of a trace.
  */
+
 import type { Trace } from '../../trace/trace.js';
-import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { BlindSpots } from '../evidence/blind-spots.js';
 import type { CheckOptions, CheckResult } from '../pipeline.js';
 import * as pipeline from '../pipeline.js';
 import { createMultiPaxosMonitor } from '../profiles/multi/monitor.js';
 import type { StreamingCheckerOptions } from '../profiles/multi/slots/limits.js';
+import { type ReadTrace, replayAll } from '../read.js';
+import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { decideVerdict } from '../verdict.js';
-import type { ReadTrace } from '../read.js';
-import { replayAll } from '../read.js';
 
 export type { CheckOptions, CheckResult };
 

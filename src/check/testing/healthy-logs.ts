@@ -1,7 +1,14 @@
 /** Generates long, correct runs without concurrency, like the logs of a healthy cluster. */
+
 import { isAhead } from './entries.js';
-import type { LogEnd, LogEvent, NodeId, SimulatedRun, Vote } from './log.js';
-import { NODES } from './log.js';
+import {
+  type LogEnd,
+  type LogEvent,
+  type NodeId,
+  type SimulatedRun,
+  type Vote,
+  NODES,
+} from './log.js';
 import { Random } from './random.js';
 
 /** Returns a random quorum: the leader, then one or both of the other nodes. */

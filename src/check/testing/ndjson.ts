@@ -1,8 +1,8 @@
 /** Writes generated logs as trace files. */
+
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { GeneratedLog, LogEvent } from './log.js';
-import { NODES } from './log.js';
+import { type GeneratedLog, type LogEvent, NODES } from './log.js';
 
 export function headerOf(log: GeneratedLog): TraceHeader {
   return buildHeader({

@@ -1,6 +1,6 @@
 /** Schedules a simulated cluster: reorders, drops and duplicates messages, and crashes nodes. */
-import type { LogEvent, NodeId } from './log.js';
-import { NODES } from './log.js';
+
+import { type LogEvent, type NodeId, NODES } from './log.js';
 import type { Random } from './random.js';
 
 export const MUTANTS = [

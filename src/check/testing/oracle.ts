@@ -7,12 +7,15 @@
  * search uses ballots 1 to 3, and omits some behaviour that the rules allow but the simulator never
  * shows, such as reporting several votes in one slot.
  */
+
 import { OracleBlindSpots } from './blind-spots.js';
-import type { CompletionOutcome, CompletionRules } from './completion-search.js';
-import { searchCompletions } from './completion-search.js';
+import {
+  type CompletionOutcome,
+  type CompletionRules,
+  searchCompletions,
+} from './completion-search.js';
 import type { GeneratedLog } from './log.js';
-import type { SlotState } from './slot-rules.js';
-import { SlotRules } from './slot-rules.js';
+import { type SlotState, SlotRules } from './slot-rules.js';
 import { WholeLogRules } from './whole-log-rules.js';
 
 export function findCompletion(log: GeneratedLog, maxStates: number): CompletionOutcome {

@@ -1,4 +1,5 @@
 /** Checks one run of three colocated nodes under many ways of logging it. */
+
 import { sampleOf } from '../../testing/sample.js';
 import { buildHeader } from '../../testing/traces.js';
 import { eventsOf } from '../../trace-generator/notation.js';

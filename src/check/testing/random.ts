@@ -1,6 +1,6 @@
 /** A seeded random number generator, so that one integer reproduces a whole run. */
-import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow, randomSequence } from '../../base/random.js';
+
+import { type RandomNumbers, randomBelow, randomSequence } from '../../base/random.js';
 
 export class Random {
   private readonly nextRandom: RandomNumbers;

@@ -1,4 +1,5 @@
 /** Splits a log into files, as log rotation does. */
+
 import type { GeneratedLog } from './log.js';
 import { eventsByNode, traceFile } from './ndjson.js';
 import type { Random } from './random.js';

@@ -1,6 +1,6 @@
 /** Simulates the profiles that vote on one value at a time: `synod`, `multi`, `fast` and `register`. */
-import type { LogEvent, NodeId, Profile, Vote } from './log.js';
-import { MAJORITY, NODES } from './log.js';
+
+import { type LogEvent, type NodeId, type Profile, type Vote, MAJORITY, NODES } from './log.js';
 import type { Network, Protocol, RunOptions } from './network.js';
 import type { Random } from './random.js';
 

@@ -4,10 +4,9 @@
  * membership changes. profiles/whole-log/testing/simulator.ts has richer runs, which the oracle
  * cannot judge.
  */
-import type { Entries } from './entries.js';
-import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
-import type { LogEvent, NodeId } from './log.js';
-import { MAJORITY, NODES } from './log.js';
+
+import { type Entries, ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
+import { type LogEvent, type NodeId, MAJORITY, NODES } from './log.js';
 import type { Network, Protocol, RunOptions } from './network.js';
 import type { Random } from './random.js';
 

@@ -1,9 +1,8 @@
 /** Generates runs of three nodes, correct or with a mutant. */
+
 import fc from 'fast-check';
-import type { Profile, SimulatedRun } from './log.js';
-import { KINDS } from './log.js';
-import type { RunOptions } from './network.js';
-import { MUTANTS, Network } from './network.js';
+import { type Profile, type SimulatedRun, KINDS } from './log.js';
+import { type RunOptions, MUTANTS, Network } from './network.js';
 import { Random } from './random.js';
 import { SlotProtocol } from './simulate-slots.js';
 import { WholeLogProtocol } from './simulate-whole-log.js';

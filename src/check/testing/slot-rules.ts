@@ -2,10 +2,21 @@
  * The rules of spec/synod.md for one slot, as the brute-force test oracle applies them. Covers the
  * profiles `synod`, `multi`, `fast` and `register`.
  */
+
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { CompletionRules } from './completion-search.js';
-import type { GeneratedLog, LogEvent, NodeId, Vote } from './log.js';
-import { BALLOTS, coversSlot, isDecision, MAJORITY, NODES, recoveredPromise } from './log.js';
+import {
+  type GeneratedLog,
+  type LogEvent,
+  type NodeId,
+  type Vote,
+  BALLOTS,
+  coversSlot,
+  isDecision,
+  MAJORITY,
+  NODES,
+  recoveredPromise,
+} from './log.js';
 
 /** The proposal that opens a fast ballot. */
 const ANY_VALUE = '(any)';

@@ -2,12 +2,20 @@
  * The rules of spec/whole-logs.md in their Raft variant (`"stamp": "entry"`), as the brute-force
  * test oracle applies them.
  */
+
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { CompletionRules } from './completion-search.js';
-import type { Entries } from './entries.js';
-import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
-import type { GeneratedLog, LogEnd, LogEvent, NodeId } from './log.js';
-import { BALLOTS, MAJORITY, NODES, recoveredPromise } from './log.js';
+import { type Entries, ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
+import {
+  type GeneratedLog,
+  type LogEnd,
+  type LogEvent,
+  type NodeId,
+  BALLOTS,
+  MAJORITY,
+  NODES,
+  recoveredPromise,
+} from './log.js';
 
 type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
 

@@ -2,17 +2,17 @@
  * The outcome of a profile's analysis of a run. It has no verdict: only `decideVerdict` in
  * ../verdict.ts assigns one.
  */
-import type { Resolution } from '../evidence/resolution.js';
-import type { EvidenceGap, PassedOver } from '../evidence/types.js';
-import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { Finding } from '../rules/finding.js';
-import { isSafetyFailure, isSafetyFinding } from '../rules/finding.js';
+
 import type { Trace } from '../../trace/trace.js';
 import type { Consequence } from '../diagnosis/impact-search.js';
+import type { BlindSpots } from '../evidence/blind-spots.js';
+import type { Resolution } from '../evidence/resolution.js';
+import type { EvidenceGap, PassedOver } from '../evidence/types.js';
 import type { MergedTrace } from '../ordering/linearize.js';
-import type { ClockSkew, Explanation, SlotCounts, WholeLogImpact } from './result.js';
-import type { QuorumUse } from '../rules/short-quorum.js';
 import type { ExceptionUse } from '../rules/exception-uses.js';
+import { type Finding, isSafetyFailure, isSafetyFinding } from '../rules/finding.js';
+import type { QuorumUse } from '../rules/short-quorum.js';
+import type { ClockSkew, Explanation, SlotCounts, WholeLogImpact } from './result.js';
 
 /** An apparent violation that may be explained by an event missing from the trace. */
 export interface UnresolvedFinding {

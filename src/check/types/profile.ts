@@ -2,6 +2,7 @@
  * The interface between the pipeline and a protocol family. ../profiles/profiles.ts lists the
  * implementations.
  */
+
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';

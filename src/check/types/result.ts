@@ -1,17 +1,16 @@
 /** The public result and option types of a trace check. */
-import type { Evidence } from '../evidence/types.js';
-import type { Verdict } from '../../../model/rules/rules.js';
-import { RULES, isSafetySeverity } from '../../../model/rules/rules.js';
-import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
+
+import { type Verdict, RULES, isSafetySeverity } from '../../../model/rules/rules.js';
 import type { Names } from '../../../model/types.js';
+import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
 import type { ProtocolRun } from '../../engine/general/protocol.js';
 import type { Trace } from '../../trace/trace.js';
-import type { LimitName, Limits } from '../evidence/limits.js';
-import { DEFAULT_LIMITS, limitOf } from '../evidence/limits.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
-import type { Finding } from '../rules/finding.js';
-import type { MergedTrace } from '../ordering/linearize.js';
 import type { UsedQuorums } from '../diagnosis/used-quorums.js';
+import { type LimitName, type Limits, DEFAULT_LIMITS, limitOf } from '../evidence/limits.js';
+import type { Evidence } from '../evidence/types.js';
+import type { MergedTrace } from '../ordering/linearize.js';
+import type { Finding } from '../rules/finding.js';
 
 export interface CheckResult {
   /** The checked trace. Its events may be omitted to save memory; `events` counts them. */

@@ -2,34 +2,36 @@
  * Checks the traces of one file. The outcomes are plain data, so that a worker thread can send them
  * to the main thread.
  */
-import type { InputFailure } from '../../inputs/sources.js';
-import { toInputFailure } from '../../inputs/sources.js';
-import type { Limits } from '../../check/evidence/limits.js';
-import { limitOf } from '../../check/evidence/limits.js';
-import type { CheckReporter } from '../../report/formats/check-reporter.js';
-import type { TraceSourceFile } from '../../trace/files/files.js';
-import type { TraceFingerprint } from '../../trace/files/hashes.js';
-import { addHash, TraceHasher } from '../../trace/files/hashes.js';
-import type { TraceConsumer, TraceConsumerFactory, Trace, TracedEvent } from '../../trace/trace.js';
-import { collectTrace, consumeTraces } from '../../trace/trace.js';
-import { traceProfileOf } from '../../trace/wire/profiles.js';
-import { createLineSkipper } from '../../trace/files/skip.js';
-import type { ReportSettings } from './formats.js';
-import { withLogLines } from './log-lines.js';
+
 import type { Shard } from '../../base/shard.js';
-import { mayBeInShard, selectShardInput } from './shard.js';
-import { toInputError, toTraceError } from '../terminal/failure.js';
-import type { TraceInfo } from '../../check/types/profile.js';
-import { VERSION } from '../terminal/version.js';
-import type { TraceIdentity } from '../../report/check/check-report.js';
+import { type Limits, limitOf } from '../../check/evidence/limits.js';
 import type { Trust } from '../../check/evidence/types.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { isUnknownVote } from '../../check/profiles/multi/nodes/first-pass.js';
 import { checkProfileOf } from '../../check/profiles/profiles.js';
-import type { ReadTrace } from '../../check/read.js';
-import { createCheckingConsumer, replayAll } from '../../check/read.js';
-import type { TallyEntry } from './tally.js';
-import { toTallyEntry } from './tally.js';
+import { type ReadTrace, createCheckingConsumer, replayAll } from '../../check/read.js';
+import type { TraceInfo } from '../../check/types/profile.js';
+import { type InputFailure, toInputFailure } from '../../inputs/sources.js';
+import type { TraceIdentity } from '../../report/check/check-report.js';
+import type { CheckReporter } from '../../report/formats/check-reporter.js';
+import type { TraceSourceFile } from '../../trace/files/files.js';
+import { type TraceFingerprint, addHash, TraceHasher } from '../../trace/files/hashes.js';
+import { createLineSkipper } from '../../trace/files/skip.js';
+import {
+  type TraceConsumer,
+  type TraceConsumerFactory,
+  type Trace,
+  type TracedEvent,
+  collectTrace,
+  consumeTraces,
+} from '../../trace/trace.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
+import { toInputError, toTraceError } from '../terminal/failure.js';
+import { VERSION } from '../terminal/version.js';
+import type { ReportSettings } from './formats.js';
+import { withLogLines } from './log-lines.js';
+import { mayBeInShard, selectShardInput } from './shard.js';
+import { type TallyEntry, toTallyEntry } from './tally.js';
 
 /**
  * The settings of one `paxcheck check` invocation. They are plain data, so that they can be sent to

@@ -3,14 +3,14 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { UsageError } from '../../base/usage-error.js';
 import { CLI_MAIN, runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { buildHeader } from '../../testing/traces.js';
 import { nodesWith } from '../../trace-generator/headers.js';
 import { TraceError } from '../../trace/parse/errors.js';
-import { shrinkCommand } from './shrink.js';
-import { UsageError } from '../../base/usage-error.js';
 import { VERSION } from '../terminal/version.js';
+import { shrinkCommand } from './shrink.js';
 
 let folder = '';
 beforeAll(() => {

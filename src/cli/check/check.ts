@@ -6,29 +6,40 @@
  * outcomes for each file. follow.ts checks a growing log, merge/ combines the results of several
  * jobs, and shrink.ts minimizes a trace.
  */
+
 import { Command, Option } from '@commander-js/extra-typings';
-import type { CheckTask } from './check-file.js';
-import { finishReport } from './formats.js';
-import { CheckRun } from './run.js';
-import type { FollowOptions } from './follow.js';
-import { followTraceFile, createInterruptSignal, printLiveResult } from './follow.js';
-import type { OutputFormat } from '../terminal/options.js';
-import { OUTPUT_FORMATS, MAX_THREADS, integerParser } from '../terminal/options.js';
-import { discoverSources } from '../../inputs/discovery.js';
+import { UsageError } from '../../base/usage-error.js';
 import { detectMap } from '../../inputs/detect-format.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
+import { discoverSources } from '../../inputs/discovery.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
-import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
-import { checkModuleOptions, INPUT_OPTIONS } from './runs/input-options.js';
-import { keepFindings } from './keep-findings.js';
-import { OrderFile } from './order-file.js';
+import { TraceError } from '../../trace/parse/errors.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import {
+  type OutputFormat,
+  OUTPUT_FORMATS,
+  MAX_THREADS,
+  integerParser,
+} from '../terminal/options.js';
 import { print, printError } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
-import { parseShardOption } from './shard.js';
 import { shippedPath } from '../terminal/shipped.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
+import { assertNotAnInput } from '../terminal/target-file.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
-import { TraceError } from '../../trace/parse/errors.js';
+import type { CheckTask } from './check-file.js';
+import {
+  type FollowOptions,
+  followTraceFile,
+  createInterruptSignal,
+  printLiveResult,
+} from './follow.js';
+import { finishReport } from './formats.js';
+import { keepFindings } from './keep-findings.js';
+import { OrderFile } from './order-file.js';
+import { CheckRun } from './run.js';
+import { checkModuleOptions, INPUT_OPTIONS } from './runs/input-options.js';
+import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
+import { parseShardOption } from './shard.js';
 import {
   addErrorToTally,
   addToTally,
@@ -36,11 +47,8 @@ import {
   emptyTally,
   exitCodeForTally,
   formatTally,
+  type Tally,
 } from './tally.js';
-import type { Tally } from './tally.js';
-import { assertNotAnInput } from '../terminal/target-file.js';
-import { UsageError } from '../../base/usage-error.js';
-import { chooseExitCode } from '../terminal/strict-note.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--map', '--module', '--strict', '--verbose', '--format', '--follow'],

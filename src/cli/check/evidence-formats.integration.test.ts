@@ -2,6 +2,7 @@
  * Runs `paxcheck check` on incomplete logs, and verifies that every output format says which files
  * were read and which rules could not be checked.
  */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';

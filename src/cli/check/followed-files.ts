@@ -1,4 +1,5 @@
 /** Tells whether followed log files have changed, and whether they have only grown. */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';

@@ -1,15 +1,15 @@
 /** Creates the reporter for each output format of `paxcheck check`. */
-import type { HistoryOptions } from '../../history/options.js';
+
 import type { CheckResult } from '../../check/pipeline.js';
+import type { HistoryOptions } from '../../history/options.js';
 import type { NextCommand } from '../../report/check/summary-text.js';
-import type { GithubReporter } from '../../report/formats/check-github.js';
-import { githubReporter } from '../../report/formats/check-github.js';
+import { type GithubReporter, githubReporter } from '../../report/formats/check-github.js';
 import { htmlReporter } from '../../report/formats/check-html.js';
-import { junitReporter } from '../../report/formats/check-junit.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
-import { textReporter } from '../../report/formats/check-text.js';
+import { junitReporter } from '../../report/formats/check-junit.js';
 import type { CheckReporter, Print } from '../../report/formats/check-reporter.js';
 import { sarifReporter } from '../../report/formats/check-sarif.js';
+import { textReporter } from '../../report/formats/check-text.js';
 import { nextCommandsFor } from '../terminal/next-commands.js';
 import type { OutputFormat } from '../terminal/options.js';
 import { print as printReport } from '../terminal/print.js';

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
+import { recognisedSources } from '../../inputs/discovery.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { CheckTask } from './check-file.js';
-import { recognisedSources } from '../../inputs/discovery.js';
 import { finishReport } from './formats.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';

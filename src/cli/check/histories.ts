@@ -1,16 +1,15 @@
 /** Checks Jepsen-style client histories. Each register in a file is checked separately. */
-import type { HistoryFile } from '../../inputs/sources.js';
+
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
 import { readHistoryFile } from '../../history/history-file.js';
+import { type HistoryFile, toInputFailure } from '../../inputs/sources.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import { addHash, hashOfText } from '../../trace/files/hashes.js';
 import type { Trace } from '../../trace/trace.js';
 import { toInputError } from '../terminal/failure.js';
 import { VERSION } from '../terminal/version.js';
-import type { FileOutcome, CheckTask } from './check-file.js';
-import { outcomeOfCheck, checkOptionsOf } from './check-file.js';
-import { toInputFailure } from '../../inputs/sources.js';
+import { type FileOutcome, type CheckTask, outcomeOfCheck, checkOptionsOf } from './check-file.js';
 import { isInShard } from './shard.js';
 
 export async function* checkHistory(

@@ -1,4 +1,5 @@
 /** Collects which files a check read or skipped, for reports and for `paxcheck merge`. */
+
 import type {
   InputNote,
   InputSummary,

@@ -1,8 +1,8 @@
 /** Prints the violations that `check` has found so far, if a signal ends it. */
+
 import { handleInterrupts, stopHandlingInterrupts } from '../terminal/interrupt.js';
 import { print } from '../terminal/print.js';
-import type { ReportSettings } from './formats.js';
-import { finishReport } from './formats.js';
+import { type ReportSettings, finishReport } from './formats.js';
 import type { OrderFile } from './order-file.js';
 import type { CheckRun } from './run.js';
 

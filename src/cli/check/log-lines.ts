@@ -2,6 +2,7 @@
  * Attaches to each trace event the application log line from which it was translated, for display.
  * The lines are not stored with the events, so they are reread from the files.
  */
+
 import type { CheckResult } from '../../check/pipeline.js';
 import { openLogFile } from '../../trace/files/files.js';
 import { readLogLines } from '../../trace/log-lines/log-lines.js';

@@ -9,16 +9,16 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { UsageError } from '../../base/usage-error.js';
+import { asLogged } from '../../check/single-decree/infer-fields.js';
 import { check } from '../../check/testing/harness.js';
 import { logHeader } from '../../testing/multi-paxos-simulator.js';
 import { tracesIn } from '../../testing/stored.nodejs.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { OrderFile } from './order-file.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
-import { UsageError } from '../../base/usage-error.js';
-import { asLogged } from '../../check/single-decree/infer-fields.js';
+import { OrderFile } from './order-file.js';
 
 let folder = '';
 beforeEach(() => (folder = temporaryFolder()));

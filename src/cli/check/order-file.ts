@@ -2,6 +2,7 @@
  * Writes the output file of `check --linearize`. For each run, it contains the per-node logs merged
  * into one totally ordered trace. The events are streamed, so they need not fit in memory.
  */
+
 import { randomBytes } from 'node:crypto';
 import {
   closeSync,
@@ -16,13 +17,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type FileGuard, UsageError, fileGuard } from '../../base/usage-error.js';
 import type { OrderedEventConsumer } from '../../check/types/profile.js';
-
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';
 import { resolveOutputPaths } from '../terminal/target-file.js';
-import type { FileGuard } from '../../base/usage-error.js';
-import { UsageError, fileGuard } from '../../base/usage-error.js';
 
 const CHUNK_BYTES = 1 << 20;
 /** The largest event count that a trace header may declare. */

@@ -3,31 +3,29 @@
  * checker is invoked. Starting the CLI is slow, so each invocation checks
  * many generated runs. A failure prints the shortest failing run.
  */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { startPaxcheck } from '../../testing/cli.js';
 import {
   hasDisagreement,
   isContradictory,
 } from '../../../conformance/self-tests/erasure/contradictions.js';
 import { BranchCounts } from '../../check/testing/branch-counts.js';
 import { asRun, cutLogsOf } from '../../check/testing/cuts.js';
-import type { GeneratedLog, Order } from '../../check/testing/log.js';
-import { ORDERS, PROFILES } from '../../check/testing/log.js';
+import { type GeneratedLog, type Order, ORDERS, PROFILES } from '../../check/testing/log.js';
 import { headerOf, singleFile } from '../../check/testing/ndjson.js';
 import { Random } from '../../check/testing/random.js';
-import type { LogFile } from '../../check/testing/rotate.js';
-import { rotate, unrotatedFiles } from '../../check/testing/rotate.js';
+import { type LogFile, rotate, unrotatedFiles } from '../../check/testing/rotate.js';
 import {
   correctOptions,
   mutantOptions,
   simulate,
   simulateUntil,
 } from '../../check/testing/simulate.js';
-import type { Trace, TraceEvent } from '../../index.js';
-import { checkAll, createChecker, readTraces } from '../../index.js';
+import { type Trace, type TraceEvent, checkAll, createChecker, readTraces } from '../../index.js';
+import { startPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const RUNS_PER_PROFILE = 40;

@@ -2,8 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import type { FileOutcome, CheckTask } from './check-file.js';
-import { checkFile } from './check-file.js';
+import { type FileOutcome, type CheckTask, checkFile } from './check-file.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 

@@ -2,14 +2,13 @@
  * The files of a rotated trace are checked as one stream with continuous line numbers. This module
  * translates those line numbers back to the original files and lines, in results and in errors.
  */
+
 import type { CheckResult } from '../../check/pipeline.js';
-import type { JoinedSource } from '../../trace/files/joined.js';
 import type { TraceFingerprint } from '../../trace/files/hashes.js';
-import type { SourcePosition, TraceError } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+import type { JoinedSource } from '../../trace/files/joined.js';
+import { type SourcePosition, type TraceError, traceError } from '../../trace/parse/errors.js';
 import { showJson, showText } from '../../trace/parse/show.js';
-import type { Segment, Trace } from '../../trace/trace.js';
-import { positionInSegments } from '../../trace/trace.js';
+import { type Segment, type Trace, positionInSegments } from '../../trace/trace.js';
 
 /**
  * Creates the error for a trace header that occurs twice. Either two runs share one ID, or the

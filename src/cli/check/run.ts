@@ -2,51 +2,53 @@
  * Runs `paxcheck check` over many files: counts and reports each file's outcomes, and groups
  * per-node logs into runs.
  */
+
 import { groupBy } from '../../../model/util/lists.js';
 import { count as formatCount, plural } from '../../base/base.js';
-import { formatStrictError, listStrictErrors } from '../../report/check/problems.js';
-import type { TraceIdentity } from '../../report/check/check-report.js';
-import type { ModelReport } from '../../report/check/model-report.js';
-import type { CheckReporter } from '../../report/formats/check-reporter.js';
-import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
-import type { TraceError } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
-import { showText } from '../../trace/parse/show.js';
-import { openTrace } from '../../trace/files/files.js';
-import type { TraceFingerprint } from '../../trace/files/hashes.js';
-import { hashOfParts } from '../../trace/files/hashes.js';
-import type { JoinedSource } from '../../trace/files/joined.js';
-import { groupParts } from '../../trace/parts.js';
-import type { Trace } from '../../trace/trace.js';
-import type {
-  FileSummary,
-  CheckedTrace,
-  FileOutcome,
-  NodeLogPart,
-  CheckTask,
-} from './check-file.js';
+import { formatShard } from '../../base/shard.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import { checkLogsWithSlips } from '../../check/slips/slips.js';
-import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
-import { reporterFor } from './formats.js';
+import type { NodeLog } from '../../check/types/profile.js';
 import { noteSiblingRuns } from '../../inputs/sibling-runs.js';
 import type { CheckSource } from '../../inputs/sources.js';
-import { planThreads, findShareableFile } from './thread-plan.js';
-import { checkInThreads, checkSharedFile } from './threads.js';
+import type { TraceIdentity } from '../../report/check/check-report.js';
+import type { ModelReport } from '../../report/check/model-report.js';
+import { formatStrictError, listStrictErrors } from '../../report/check/problems.js';
+import { RecoveryCoverage } from '../../report/check/recovery.js';
+import type { CheckReporter } from '../../report/formats/check-reporter.js';
+import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
+import { openTrace } from '../../trace/files/files.js';
+import { type TraceFingerprint, hashOfParts } from '../../trace/files/hashes.js';
+import type { JoinedSource } from '../../trace/files/joined.js';
+import { type TraceError, traceError } from '../../trace/parse/errors.js';
+import { showText } from '../../trace/parse/show.js';
+import { groupParts } from '../../trace/parts.js';
+import type { Trace } from '../../trace/trace.js';
 import { reportFailure, toInputError } from '../terminal/failure.js';
-import { checkHistory } from './histories.js';
 import { maxUsableThreads } from '../terminal/options.js';
-import type { OrderFile } from './order-file.js';
 import { print, printError } from '../terminal/print.js';
 import type { ProgressLine } from '../terminal/progress.js';
-import { InputLog } from './input-log.js';
-import { repeatedHeaderError, LineRelocator } from './rotated.js';
-import { formatShard } from '../../base/shard.js';
-import { isInShard } from './shard.js';
-import { RecoveryCoverage } from '../../report/check/recovery.js';
-import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } from './tally.js';
 import { VERSION } from '../terminal/version.js';
-import type { NodeLog } from '../../check/types/profile.js';
-import type { CheckResult } from '../../check/pipeline.js';
+import {
+  type FileSummary,
+  type CheckedTrace,
+  type FileOutcome,
+  type NodeLogPart,
+  type CheckTask,
+  checkFile,
+  outcomeOfCheck,
+  checkOptionsOf,
+  trustOf,
+} from './check-file.js';
+import { reporterFor } from './formats.js';
+import { checkHistory } from './histories.js';
+import { InputLog } from './input-log.js';
+import type { OrderFile } from './order-file.js';
+import { repeatedHeaderError, LineRelocator } from './rotated.js';
+import { isInShard } from './shard.js';
+import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } from './tally.js';
+import { planThreads, findShareableFile } from './thread-plan.js';
+import { checkInThreads, checkSharedFile } from './threads.js';
 
 export const describeSkippedLines = (file: string, lines: number): string =>
   `paxcheck: Skipped ${plural(lines, 'line')} without an event in ${showText(file)}.`;

@@ -1,10 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
+import { type Shard, parseShard } from '../../base/shard.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
-import type { FileOutcome, CheckTask } from './check-file.js';
-import { checkFile } from './check-file.js';
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
+import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
+import { type FileOutcome, type CheckTask, checkFile } from './check-file.js';
 import { parseShardOption } from './shard.js';
 
 const reporter = jsonReporter(() => undefined);

@@ -1,9 +1,8 @@
 /** Assigns each trace to exactly one shard, by content hash rather than by file name. */
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
-import type { TraceFingerprint, TraceHasher } from '../../trace/files/hashes.js';
-import { hashOfText } from '../../trace/files/hashes.js';
+
+import { type Shard, parseShard } from '../../base/shard.js';
 import { UsageError } from '../../base/usage-error.js';
+import { type TraceFingerprint, type TraceHasher, hashOfText } from '../../trace/files/hashes.js';
 
 /** Parses the `--shard` option. Throws UsageError. */
 export function parseShardOption(text: string): Shard {

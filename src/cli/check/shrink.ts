@@ -1,26 +1,29 @@
 /** `paxcheck shrink`: reduces a trace to the events needed to violate the same rule. */
+
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
+import { UsageError } from '../../base/usage-error.js';
 import { checkTrace } from '../../check/pipeline.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
-import type { MinimizedTrace } from '../../check/shrink.js';
-import { shrink } from '../../check/shrink.js';
+import { type MinimizedTrace, shrink } from '../../check/shrink.js';
 import { formatPlace } from '../../report/check/places.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { isRegister } from '../../trace/wire/profiles.js';
 import { writeTrace } from '../../trace/write.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { printError } from '../terminal/print.js';
 import { saveResult } from '../terminal/save-text.js';
 import { assertNotAnInput, assertWritable } from '../terminal/target-file.js';
-import { UsageError } from '../../base/usage-error.js';
-import type { InputOptions } from './runs/input-options.js';
-import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './runs/input-options.js';
+import {
+  type InputOptions,
+  INPUT_PATHS_DESCRIPTION,
+  INPUTS_NOTE,
+  INPUT_OPTIONS,
+} from './runs/input-options.js';
 import { describePaths, loadRuns } from './runs/load-runs.js';
 import { withoutImpactSearch } from './runs/run.js';
 import { shrinkHistory } from './runs/shrink-history.js';
-import { printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [

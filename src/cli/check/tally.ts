@@ -1,15 +1,13 @@
 /** Counts the verdicts of many traces, and derives the summary line and the exit code. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import type { TraceError } from '../../trace/parse/errors.js';
-import { isInternalError } from '../../trace/parse/errors.js';
 import { exitCodeOf } from '../../base/exit-code.js';
-import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { TraceOutcome } from '../../report/check/problems.js';
-import { outcomeOfTrace } from '../../report/check/problems.js';
-import type { RecoveryStatus } from '../../report/check/recovery.js';
-import { recoveryStatusOf } from '../../report/check/recovery.js';
+import { type TraceOutcome, outcomeOfTrace } from '../../report/check/problems.js';
+import { type RecoveryStatus, recoveryStatusOf } from '../../report/check/recovery.js';
+import { type TraceError, isInternalError } from '../../trace/parse/errors.js';
+import { paintVerdict } from '../terminal/terminal.js';
 
 export interface Tally {
   readonly verdicts: Record<Verdict, number>;

@@ -1,10 +1,10 @@
 /** Decides how many threads to use for the sources of a check. */
-import type { CheckSource } from '../../inputs/sources.js';
+
 import { statSync } from 'node:fs';
-import { TraceError } from '../../trace/parse/errors.js';
-import type { TraceSourceFile } from '../../trace/files/files.js';
-import { openTrace } from '../../trace/files/files.js';
+import type { CheckSource } from '../../inputs/sources.js';
+import { type TraceSourceFile, openTrace } from '../../trace/files/files.js';
 import { TraceHasher } from '../../trace/files/hashes.js';
+import { TraceError } from '../../trace/parse/errors.js';
 import { maxUsableThreads } from '../terminal/options.js';
 
 /**

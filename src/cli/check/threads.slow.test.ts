@@ -2,14 +2,13 @@ import { linkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
+import { traceSources } from '../../inputs/discovery.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
+import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
-import type { FileOutcome, CheckTask } from './check-file.js';
-import { checkFile } from './check-file.js';
-import type { CheckSource } from '../../inputs/sources.js';
-import { traceSources } from '../../inputs/discovery.js';
+import { type FileOutcome, type CheckTask, checkFile } from './check-file.js';
 import { planThreads, findShareableFile } from './thread-plan.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 

@@ -2,10 +2,11 @@
  * Checks files in worker threads. Outcomes are yielded in input order, exactly as with a single
  * thread.
  */
+
 import { Worker } from 'node:worker_threads';
-import type { FileOutcome, ThreadShare, CheckTask } from './check-file.js';
 import type { CheckSource } from '../../inputs/sources.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
+import type { FileOutcome, ThreadShare, CheckTask } from './check-file.js';
 
 /** A request for a worker thread to check one file. */
 export interface FileJob {

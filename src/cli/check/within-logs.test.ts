@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
+import { traceSources } from '../../inputs/discovery.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { CheckTask } from './check-file.js';
 import { CheckRun } from './run.js';
-import { traceSources } from '../../inputs/discovery.js';
 
 const folder = temporaryFolder();
 afterEach(() => void vi.restoreAllMocks());

@@ -2,10 +2,10 @@
  * The worker thread of `paxcheck check`. It checks files one after another and sends their outcomes
  * to the main thread.
  */
+
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTrace } from '../../trace/files/files.js';
-import { checkFile } from './check-file.js';
-import type { FileOutcome, CheckTask } from './check-file.js';
+import { checkFile, type FileOutcome, type CheckTask } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { WorkerMessage, FileJob } from './threads.js';
 

@@ -1,7 +1,8 @@
 /** Keeps the files of `--save` and `--save-trace` up to date while a cluster is tested. */
+
 import { existsSync } from 'node:fs';
-import type { ClusterReport } from '../../drive/drive.js';
 import {
+  type ClusterReport,
   filesOfRuns,
   numberedFile,
   recordedScheduleOf,

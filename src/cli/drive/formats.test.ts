@@ -3,19 +3,23 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { referenceAcceptor } from '../../../model/acceptor.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { modelAcceptor } from '../../drive/adapter/module/model-acceptor.js';
-import type { AcceptorReport } from '../../drive/drive.js';
-import { DriverError, describeReport, driveModule, loadModule } from '../../drive/drive.js';
-import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
+import {
+  type AcceptorReport,
+  DriverError,
+  describeReport,
+  driveModule,
+  loadModule,
+} from '../../drive/drive.js';
 import {
   githubFormat,
   htmlFormat,
   junitFormat,
   sarifFormat,
 } from '../../report/formats/subject-formats.js';
-import type { SubjectReport } from '../../report/formats/subject-report.js';
-import { outcomeOfSubject } from '../../report/formats/subject-report.js';
-import { exitCodeOf } from '../../base/exit-code.js';
+import { type SubjectReport, outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { acceptorOutput, adapterFile, subjectFailure } from './formats.js';
 import { readKnownFailures, applyKnownFailures } from './known-failures.js';

@@ -1,4 +1,5 @@
 /** Rebuilds the user's command line, so that a report can suggest a command that reproduces it. */
+
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { DriveInvocation } from '../../report/text/drive-layout.js';
 

@@ -4,8 +4,8 @@ import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test
 import { exitCodeOf } from '../../base/exit-code.js';
 import type { NodeModule } from '../../drive/adapter/module/node.js';
 import { withFindingsOf } from '../../drive/cluster/report/combine.js';
-import type { ClusterSuiteResults } from '../../drive/cluster/report/suite-results.js';
 import { composeClusterReport } from '../../drive/cluster/report/report.js';
+import type { ClusterSuiteResults } from '../../drive/cluster/report/suite-results.js';
 import { FailureTriage } from '../../drive/cluster/search/triage.js';
 import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
 import { githubFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';

@@ -1,15 +1,16 @@
 /**
  * Implements `--known-failures`: listed violations are still reported, but do not fail the command.
  */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import schema from '../../../spec/schema/known-failures.schema.json' with { type: 'json' };
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
+import schema from '../../../spec/schema/known-failures.schema.json' with { type: 'json' };
+import { UsageError } from '../../base/usage-error.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
-import { didYouMean } from '../../trace/parse/spelling.js';
 import { showJson } from '../../trace/parse/show.js';
-import { UsageError } from '../../base/usage-error.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
 
 /** Maps a rule or property ID to the issue that tracks its violation. */
 export type KnownFailures = ReadonlyMap<string, string>;

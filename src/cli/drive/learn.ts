@@ -2,11 +2,14 @@
  * `paxcheck learn`: learns an acceptor's state machine, compares it with the reference acceptor,
  * and model-checks a cluster of acceptors that follow the learned machine.
  */
+
 import { basename } from 'node:path';
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { Command } from '@commander-js/extra-typings';
-import type { Learned } from '../../drive/drive.js';
+import { type CommandUnknownOpts, Command } from '@commander-js/extra-typings';
+import { exitCodeOf } from '../../base/exit-code.js';
+import { pythonName } from '../../base/shell.js';
+import { UsageError } from '../../base/usage-error.js';
 import {
+  type Learned,
   DriverError,
   MachineFileError,
   SUITE_DEFAULTS,
@@ -16,38 +19,34 @@ import {
   storedAcceptor,
   learnTarget,
 } from '../../drive/drive.js';
-import type { DriveOutputOptions } from './formats.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import { readTextFile } from '../../trace/files/encoding.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { parseFileName, integerParser } from '../terminal/options.js';
+import { printError } from '../terminal/print.js';
+import { saveResult } from '../terminal/save-text.js';
+import { shippedPath } from '../terminal/shipped.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
+import { assertWritable } from '../terminal/target-file.js';
 import {
+  type DriveOutputOptions,
   adapterFile,
   printFailure,
   printDriveOutput,
   acceptorOutput,
   reportAdapterFailure,
 } from './formats.js';
-import { readTextFile } from '../../trace/files/encoding.js';
-import { outcomeOfSubject } from '../../report/formats/subject-report.js';
-import { exitCodeOf } from '../../base/exit-code.js';
-import { parseFileName, integerParser } from '../terminal/options.js';
-import { saveResult } from '../terminal/save-text.js';
-import { assertWritable } from '../terminal/target-file.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import type { DriveTextOptions } from '../../report/text/drive-layout.js';
-import { toPrintable } from '../../trace/parse/show.js';
 import { invocationOf } from './invocation.js';
-import { shippedPath } from '../terminal/shipped.js';
-import type { CommonSuiteOptions } from './suite-options.js';
+import { createAcceptorTarget } from './subject-module.js';
 import {
+  type CommonSuiteOptions,
   FORMAT_NOTE,
   VERDICT_EXIT_CODES,
   SUITE_OPTIONS,
   withSuiteOptions,
 } from './suite-options.js';
-import { pythonName } from '../../base/shell.js';
-import { UsageError } from '../../base/usage-error.js';
-import { createAcceptorTarget } from './subject-module.js';
-import { printError } from '../terminal/print.js';
-import { chooseExitCode } from '../terminal/strict-note.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--module', '--load', '--out', '--dot', '--acceptors', '--faulty', '--verbose'],

@@ -1,13 +1,16 @@
 /** `paxcheck drive --maelstrom`: tests nodes that speak Maelstrom's protocol, without an adapter. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { Option } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { count, plural } from '../../base/base.js';
 import { writingBelow } from '../../base/temp-error.js';
-import type { MaelstromOptions, MaelstromProgress, MaelstromResult } from '../../drive/drive.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
 import {
+  type MaelstromOptions,
+  type MaelstromProgress,
+  type MaelstromResult,
   MAELSTROM_DEFAULTS,
   composeMaelstromReport,
   describeMaelstromReport,
@@ -15,6 +18,7 @@ import {
   maelstromSubjectReport,
   resolveOptions,
 } from '../../drive/drive.js';
+import { isFile } from '../../inputs/paths.js';
 import { htmlFormat } from '../../report/formats/subject-formats.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import {
@@ -23,18 +27,14 @@ import {
   parseNonNegative,
   parsePositive,
 } from '../terminal/options.js';
+import { printError } from '../terminal/print.js';
 import { hasFailedToSave, saveResult, tryWriting } from '../terminal/save-text.js';
 import { assertWritable } from '../terminal/target-file.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { UsageError, fileGuard } from '../../base/usage-error.js';
 import { VERSION } from '../terminal/version.js';
-import type { DriveOutput } from './formats.js';
-import { adapterFile } from './formats.js';
+import { type DriveOutput, adapterFile } from './formats.js';
 import { displayedFlagOf, listGivenOptions } from './invocation.js';
-import type { KeepFindings } from './unfinished.js';
-import { asInterrupted } from './unfinished.js';
-import { isFile } from '../../inputs/paths.js';
-import { printError } from '../terminal/print.js';
+import { type KeepFindings, asInterrupted } from './unfinished.js';
 
 /** The options that apply only to `--maelstrom`. */
 export const MAELSTROM_OPTIONS = {

@@ -1,20 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { driveClusterModule, driveRoleModule, learnModule } from '../../drive/drive.js';
-import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
-import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
 import { exitCodeOf } from '../../base/exit-code.js';
+import { driveClusterModule, driveRoleModule, learnModule } from '../../drive/drive.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-import { clusterOutput } from './cluster.js';
-import type { DriveOutput } from './formats.js';
-import { acceptorOutput, printDriveOutput } from './formats.js';
 import type { OutputFormat } from '../terminal/options.js';
-import { roleOutput } from './role.js';
+import { clusterOutput } from './cluster.js';
+import { type DriveOutput, acceptorOutput, printDriveOutput } from './formats.js';
 import { applyKnownFailures } from './known-failures.js';
+import { roleOutput } from './role.js';
 
 const xmlAttributes = (xml: string, name: string): string[] =>
   parseXmlElements(xml)

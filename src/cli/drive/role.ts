@@ -2,19 +2,26 @@
  * `paxcheck drive --role leader` and `--role learner`: runs the role's suite and prepares its
  * report.
  */
+
 import { plural } from '../../base/base.js';
-import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
 import {
+  type RoleDriveOptions,
+  type RoleName,
+  type RoleReport,
   describeRoleCase,
   describeRoleConsequence,
   driveRoleCommandLine,
   driveRoleModule,
   loadRoleModule,
 } from '../../drive/drive.js';
-import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
-import type { DriveOutput } from './formats.js';
-import { serializeTrace, listSingleRoleFindings, toDriveOutput } from './formats.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import {
+  type DriveOutput,
+  serializeTrace,
+  listSingleRoleFindings,
+  toDriveOutput,
+} from './formats.js';
 import { prepareSubjectModule } from './subject-module.js';
 
 export const isLeaderOrLearner = (role: string): role is RoleName =>

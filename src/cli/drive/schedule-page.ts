@@ -1,7 +1,7 @@
 /** The HTML report of a failing cluster: the page, with the schedules and the text report in it. */
+
 import { escapeXmlText } from '../../report/formats/xml.js';
-import type { EmbeddedTrace } from '../terminal/web-server.js';
-import { embedTraces } from '../terminal/web-server.js';
+import { type EmbeddedTrace, embedTraces } from '../terminal/web-server.js';
 
 export function formatSchedulePage(
   page: string,

@@ -1,13 +1,13 @@
 /** The command-line side of `paxcheck drive --shard`. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
-import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
+import { type Shard, parseShard } from '../../base/shard.js';
 import { UsageError } from '../../base/usage-error.js';
-import { VERSION } from '../terminal/version.js';
+import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
 import { isFile } from '../../inputs/paths.js';
+import { VERSION } from '../terminal/version.js';
 
 export function parseShardArgument(text: string): Shard {
   const shard = parseShard(text);

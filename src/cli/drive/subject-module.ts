@@ -1,7 +1,9 @@
 /** Connects to the implementation that the command line names: a `--module` file or a command. */
+
 import { basename, resolve } from 'node:path';
-import type { AcceptorTarget, DriveOptions } from '../../drive/drive.js';
 import {
+  type AcceptorTarget,
+  type DriveOptions,
   createCommandTarget,
   createAcceptorModuleTarget,
   loadModule,

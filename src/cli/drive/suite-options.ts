@@ -1,17 +1,21 @@
 /** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
+
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { Option } from '@commander-js/extra-typings';
-import { SUITE_DEFAULTS } from '../../drive/drive.js';
-import type { DriveFormat } from '../terminal/options.js';
-import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
-import { stopHandlingInterrupts } from '../terminal/interrupt.js';
-import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
-import { createProgressLine } from '../terminal/progress.js';
-import { toPrintable } from '../../trace/parse/show.js';
 import { fileGuard } from '../../base/usage-error.js';
-import { limitModuleCalls, strayModuleError } from '../../drive/drive.js';
-import { unlessUserCodeFails } from '../terminal/user-work.js';
+import { SUITE_DEFAULTS, limitModuleCalls, strayModuleError } from '../../drive/drive.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { stopHandlingInterrupts } from '../terminal/interrupt.js';
+import {
+  type DriveFormat,
+  DRIVE_FORMATS,
+  parsePositive,
+  integerParser,
+} from '../terminal/options.js';
 import { printError } from '../terminal/print.js';
+import { createProgressLine } from '../terminal/progress.js';
+import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
+import { unlessUserCodeFails } from '../terminal/user-work.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 

@@ -2,14 +2,14 @@
  * `paxcheck suite`: shows the size and coverage of the acceptor test suite without running an
  * implementation.
  */
+
 import { Command } from '@commander-js/extra-typings';
-import { SUITE_DEFAULTS, describePlan, planSuite } from '../../drive/drive.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { integerParser } from '../terminal/options.js';
 import { UsageError } from '../../base/usage-error.js';
-import { SUITE_OPTIONS } from './suite-options.js';
+import { SUITE_DEFAULTS, describePlan, planSuite } from '../../drive/drive.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { integerParser } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
+import { SUITE_OPTIONS } from './suite-options.js';
 
 const HELP: HelpPage = {
   examples: [

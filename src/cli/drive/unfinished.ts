@@ -1,9 +1,8 @@
 /** Reports the findings of a test that ends early, so that nobody takes them for a pass. */
-import type { AnyReport } from '../../drive/drive.js';
-import { decideVerdict, impactsBehind, runAllCleanups } from '../../drive/drive.js';
+
+import { type AnyReport, decideVerdict, impactsBehind, runAllCleanups } from '../../drive/drive.js';
 import { handleInterrupts } from '../terminal/interrupt.js';
-import type { DriveOutput, DriveOutputOptions } from './formats.js';
-import { printDriveOutput } from './formats.js';
+import { type DriveOutput, type DriveOutputOptions, printDriveOutput } from './formats.js';
 
 /** Receives a function that prepares the findings so far for output, should a signal arrive. */
 export type KeepFindings = (outputAfter: (signal: NodeJS.Signals) => DriveOutput) => void;

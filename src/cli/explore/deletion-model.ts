@@ -1,11 +1,12 @@
 /** Describes the model of a register whose key can be deleted, for the reports. */
+
 import type { KeyState } from '../../../model/deletion/deletion.js';
 import type { DeletionMutant } from '../../../model/deletion/mutants.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { plural } from '../../base/base.js';
-import { numberLines } from '../../report/text/lines.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
 import { fieldLines, modelName, mutantLines } from '../../report/explore/layout.js';
+import { numberLines } from '../../report/text/lines.js';
 
 export function deletionModel(
   protocol: Protocol<KeyState, string>,

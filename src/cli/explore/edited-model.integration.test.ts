@@ -1,4 +1,5 @@
 /** Edits a copy of the model as a reader would, and checks that plain `explore` notices. */
+
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';

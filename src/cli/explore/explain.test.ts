@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
+import { EXCEPTIONS } from '../../../model/rules/exceptions.js';
 import { EVERY_RULE } from '../../../model/rules/rules.js';
 import { sampleOf } from '../../testing/sample.js';
-import { explainCommand } from './explain.js';
-import { EXCEPTIONS } from '../../../model/rules/exceptions.js';
 import { TRACE_ERROR_CODES } from '../../trace/parse/errors.js';
+import { explainCommand } from './explain.js';
 
 function explain(...args: string[]): string {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);

@@ -2,24 +2,25 @@
  * `paxcheck explain`: explains why an invariant holds, and what goes wrong when a protocol rule
  * that it depends on is removed.
  */
+
 import { Command } from '@commander-js/extra-typings';
-import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
+import { PROPERTIES } from '../../../model/properties/invariants.js';
+import { UsageError } from '../../base/usage-error.js';
 import { explore } from '../../engine/paxos/engine.js';
-import type { TopicExplanation, SupportingRule } from '../../report/explore/explain-report.js';
 import {
+  type TopicExplanation,
+  type SupportingRule,
   describeTopicExplanation,
   listExplainTopics,
   explainTopic,
   topicExplanationJson,
 } from '../../report/explore/explain-report.js';
 import { describeRule, RULE_TOPICS, ruleJson } from '../../report/explore/explain-rule.js';
-import { didYouMean } from '../../trace/parse/spelling.js';
 import { violationLines } from '../../report/explore/explore-text.js';
 import { synodModel } from '../../report/explore/synod-model.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { UsageError } from '../../base/usage-error.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
 import { print } from '../terminal/print.js';
 import { allMutants } from './mutant-catalogue.js';
 import { readSpecTopics } from './spec-topics.js';

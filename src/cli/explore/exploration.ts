@@ -2,31 +2,34 @@
  * Converts the options of `explore` into a model configuration, and runs the engine with limits,
  * progress output and Ctrl-C handling.
  */
+
+import { boundsOfMutant } from '../../../model/mutants/bounds.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
 import {
   REGISTER_PROPERTIES,
   propertiesOf,
   propertyNamed,
 } from '../../../model/properties/invariants.js';
-import { boundsOfMutant } from '../../../model/mutants/bounds.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { ModelConfig, ProtocolFamily } from '../../engine/paxos/model-config.js';
-import { mutantsOf } from '../../engine/paxos/model-config.js';
+import { UsageError } from '../../base/usage-error.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
+import {
+  type ModelConfig,
+  type ProtocolFamily,
+  mutantsOf,
+} from '../../engine/paxos/model-config.js';
 import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads.nodejs.js';
-import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
-import { UsageError } from '../../base/usage-error.js';
+import { printError } from '../terminal/print.js';
 import {
   GENERAL_PROTOCOL_NAMES,
   PROTOCOL_NAMES,
   defaultBounds,
   protocolRowOf,
 } from './protocols.js';
-import type { SearchLimitOptions } from './search-limits.js';
-import { withSearchLimits } from './search-limits.js';
-import { printError } from '../terminal/print.js';
+import { type SearchLimitOptions, withSearchLimits } from './search-limits.js';
 
 /** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
 export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {

@@ -1,8 +1,7 @@
 /** Defines the options and the help text of `paxcheck explore`. */
+
 import { Command, Option } from '@commander-js/extra-typings';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { protocolOption } from '../terminal/usage-hints.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
 import {
   MAX_THREADS,
   parseMemorySize,
@@ -11,6 +10,7 @@ import {
   parsePositive,
   integerParser,
 } from '../terminal/options.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import { MAX_EXHAUSTIVE_SLOTS } from './option-conflicts.js';
 import { ALL_PROTOCOL_NAMES, PROTOCOLS_HELP } from './protocols.js';
 

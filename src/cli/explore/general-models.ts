@@ -1,4 +1,5 @@
 /** Builds the built-in models of the general model checker from the options of `explore`. */
+
 import { deletableRegister } from '../../../model/deletion/deletion.js';
 import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
@@ -9,19 +10,18 @@ import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../../model/whole-log/service/mutants.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
 import { membershipModel } from '../../report/explore/general/membership-report.js';
 import { replicaModel } from '../../report/explore/general/replica-report.js';
 import { serviceModel } from '../../report/explore/general/service-report.js';
 import { wholeLogModel } from '../../report/explore/general/whole-log-report.js';
 import { wholeServiceModel } from '../../report/explore/general/whole-log-service-report.js';
-import { UsageError } from '../../base/usage-error.js';
 import { deletionModel } from './deletion-model.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
 import { rejectMembershipConflicts } from './option-conflicts.js';
-import type { GeneralProtocolName } from './protocols.js';
-import { defaultBounds, largerBoundsHint } from './protocols.js';
+import { type GeneralProtocolName, defaultBounds, largerBoundsHint } from './protocols.js';
 
 function findMutant<Mutant extends { readonly id: string }>(
   name: GeneralProtocolName,

@@ -1,28 +1,28 @@
 /** `paxcheck explore` for any `Protocol`: runs the general model checker and prints its report. */
+
 import type { Protocol } from '../../../model/protocol.js';
+import { UsageError } from '../../base/usage-error.js';
 import { graphTooLarge, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
 import { obstacleToReduction } from '../../engine/general/nodes/reduction/obstacle.js';
 import { undeclaredSymmetriesOf } from '../../engine/general/nodes/symmetry/undeclared.js';
+import { type ProtocolRun, searchProtocol } from '../../engine/general/protocol.js';
 import { walkProtocol } from '../../engine/general/random/random-walk.js';
 import type { IdentityOptions } from '../../engine/general/state-identity.js';
-import type { ProtocolRun } from '../../engine/general/protocol.js';
-import { searchProtocol } from '../../engine/general/protocol.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { describeGeneralGraph } from '../../report/explore/general/general-graph.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
 import { REDUCTION_HINT, SAMPLING_HINT } from '../../report/explore/reduction-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { UsageError } from '../../base/usage-error.js';
+import { printError } from '../terminal/print.js';
 import type { ExploreOptions } from './explore-options.js';
 import { saveGraph } from './graph-file.js';
 import { printReport } from './print-report.js';
 import { formatExploreCommand } from './repeat-command.js';
 import { runInterruptibly, runRandomWalks, withSearchLimits } from './search-limits.js';
 import { withHelpers } from './threads/helpers.js';
-import { printError } from '../terminal/print.js';
 
 /** Returns the protocol with only the named properties and `alwaysChecked`, or unchanged if none is named. */
 export function selectProperties<S, A>(

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { GraphLimits } from '../../engine/general/explicit-graph.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
 import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
@@ -10,7 +11,6 @@ import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { describeSynodGraph } from '../../report/explore/synod-graph.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { graphFormatOf, writeGraph } from './graph-file.js';
-import { UsageError } from '../../base/usage-error.js';
 
 let folder = '';
 beforeEach(() => {

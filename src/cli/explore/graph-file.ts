@@ -1,19 +1,20 @@
 /** Writes the file of `explore --graph` atomically. */
+
 import { extname } from 'node:path';
 import { LimitError } from '../../base/base.js';
 import { exitCodeOf } from '../../base/exit-code.js';
-import type { GraphLimits } from '../../engine/general/explicit-graph.js';
-import { graphUnfinished, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
+import {
+  type GraphLimits,
+  graphUnfinished,
+  MAX_GRAPH_STATES,
+} from '../../engine/general/explicit-graph.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
-import type { SetupLimits } from '../../engine/search-limits.js';
-import { SetupStopped } from '../../engine/search-limits.js';
+import { type SetupLimits, SetupStopped } from '../../engine/search-limits.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
-import type { DescribedGraph } from '../../report/explore/graph-export.js';
-import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
-import { inChunks, savePieces } from '../terminal/save-text.js';
-import type { SearchLimitOptions } from './search-limits.js';
-import { runInterruptibly, withSearchLimits } from './search-limits.js';
+import { type DescribedGraph, graphDot, graphNdjson } from '../../report/explore/graph-export.js';
 import { printError } from '../terminal/print.js';
+import { inChunks, savePieces } from '../terminal/save-text.js';
+import { type SearchLimitOptions, runInterruptibly, withSearchLimits } from './search-limits.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
 

@@ -1,29 +1,27 @@
 /** `paxcheck live`: checks the model's liveness with unbounded ballots. */
+
 import { setImmediate } from 'node:timers/promises';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/liveness/dueling-leaders.js';
-import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
-import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { type Duel, RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
+import { exitCodeOf } from '../../base/exit-code.js';
+import { UsageError } from '../../base/usage-error.js';
 import { whyUnsupportedForLiveness } from '../../engine/paxos/liveness/duel-rules.js';
-import type { PartialLiveness } from '../../engine/paxos/liveness/liveness.js';
-import { searchLiveness } from '../../engine/paxos/liveness/liveness.js';
-import type { LiveReport } from '../../report/explore/live-report.js';
+import { type PartialLiveness, searchLiveness } from '../../engine/paxos/liveness/liveness.js';
+import { buildProtocol } from '../../engine/paxos/model-config.js';
 import {
+  type LiveReport,
   describeLiveness,
   liveJson,
   liveVerdictOf,
   SMALLER_DUEL_HINT,
 } from '../../report/explore/live-report.js';
-import { exitCodeOf } from '../../base/exit-code.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { integerParser } from '../terminal/options.js';
+import { print } from '../terminal/print.js';
+import { paint, textWidth } from '../terminal/terminal.js';
 import { requireMutant, modelConfigFor } from './exploration.js';
 import { formatTask, withSearchLimits } from './search-limits.js';
-import { integerParser } from '../terminal/options.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { paint, textWidth } from '../terminal/terminal.js';
-import { UsageError } from '../../base/usage-error.js';
-import { print } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [

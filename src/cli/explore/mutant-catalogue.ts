@@ -1,8 +1,8 @@
 /** The mutants of all built-in protocols in one form, and the search that checks each of them. */
+
 import { deletableRegister } from '../../../model/deletion/deletion.js';
 import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
-import type { ModelBounds } from '../../../model/mutants/bounds.js';
-import { boundsOfMutant } from '../../../model/mutants/bounds.js';
+import { type ModelBounds, boundsOfMutant } from '../../../model/mutants/bounds.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Protocol } from '../../../model/protocol.js';
@@ -17,14 +17,15 @@ import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../../model/whole-log/service/mutants.js';
 import { wholeService } from '../../../model/whole-log/service/service.js';
+import { UsageError } from '../../base/usage-error.js';
+import { exploreProtocol } from '../../engine/general/protocol.js';
 import { explore } from '../../engine/paxos/engine.js';
 import { buildProtocol, mutantsOf } from '../../engine/paxos/model-config.js';
-import { exploreProtocol } from '../../engine/general/protocol.js';
 import { selectViolation } from '../../report/explore/explore-report.js';
-import { UsageError } from '../../base/usage-error.js';
 import { requireMutant } from './exploration.js';
-import type { AnyProtocolName, ProtocolName } from './protocols.js';
 import {
+  type AnyProtocolName,
+  type ProtocolName,
   ALL_PROTOCOL_NAMES,
   expectedVerdictOf,
   isGeneralProtocol,

@@ -1,13 +1,14 @@
 /** Follows every mutant from its search in the default bounds to the check of its saved trace. */
+
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { check } from '../../index.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 import { exploreCommand } from './explore.js';
 import { allMutants, mutantsOfProtocol } from './mutant-catalogue.js';
-import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 const folder = temporaryFolder();
 const traceFile = join(folder, 'counterexample.ndjson');

@@ -1,23 +1,24 @@
 /**
  * `paxcheck mutants`: lists the catalogue of known bugs, and optionally model-checks each of them.
  */
+
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { exitCodeOf } from '../../base/exit-code.js';
-import type { CataloguedMutant, MutantOutcome } from './mutant-catalogue.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { print, printError } from '../terminal/print.js';
+import { createProgressLine } from '../terminal/progress.js';
+import { paintVerdict } from '../terminal/terminal.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import {
+  type CataloguedMutant,
+  type MutantOutcome,
   allMutants,
   boundsOf,
   mutantsOfProtocol,
   requireCataloguedMutant,
 } from './mutant-catalogue.js';
 import { ALL_PROTOCOL_NAMES, PROTOCOLS_HELP } from './protocols.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { protocolOption } from '../terminal/usage-hints.js';
-import { createProgressLine } from '../terminal/progress.js';
-import { paintVerdict } from '../terminal/terminal.js';
-import { print, printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -1,12 +1,17 @@
 /** Rejects combinations of `explore` options that make no sense. */
+
 import { resolve } from 'node:path';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { MembershipBounds } from '../../../model/whole-log/membership-cluster.js';
+import { UsageError } from '../../base/usage-error.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import { flagOf } from '../terminal/options.js';
-import { UsageError } from '../../base/usage-error.js';
-import type { AnyProtocolName, ProtocolName } from './protocols.js';
-import { impliedProtocol, protocolRowOf } from './protocols.js';
+import {
+  type AnyProtocolName,
+  type ProtocolName,
+  impliedProtocol,
+  protocolRowOf,
+} from './protocols.js';
 
 /** The largest number of slots for which an exhaustive search can finish. */
 export const MAX_EXHAUSTIVE_SLOTS = 4;

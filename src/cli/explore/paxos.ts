@@ -1,10 +1,10 @@
 /** `paxcheck explore` for the protocols that run on the Paxos-specific model checker. */
+
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
-import type { ModelConfig } from '../../engine/paxos/model-config.js';
-import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { type ModelConfig, buildProtocol } from '../../engine/paxos/model-config.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import { allowsStepReduction, buildStateSpace } from '../../engine/paxos/space/space.js';
 import { searchStateGraph } from '../../engine/paxos/state-graph.js';
@@ -18,8 +18,13 @@ import { modelConfigFor, requireMutant, runExploration, selectProperties } from 
 import type { ExploreOptions } from './explore-options.js';
 import { rejectConflictingOptions } from './option-conflicts.js';
 import { printReport } from './print-report.js';
-import type { ProtocolName } from './protocols.js';
-import { defaultBounds, impliedProtocol, largerBoundsHint, protocolRowOf } from './protocols.js';
+import {
+  type ProtocolName,
+  defaultBounds,
+  impliedProtocol,
+  largerBoundsHint,
+  protocolRowOf,
+} from './protocols.js';
 import { runRandomWalks } from './search-limits.js';
 
 type PaxosOptions = ExploreOptions & { readonly protocol: ProtocolName };

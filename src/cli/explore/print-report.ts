@@ -1,8 +1,10 @@
 /** Gives the result of `paxcheck explore` to the user, for either model checker. */
+
 import { exitCodeOf } from '../../base/exit-code.js';
 import { exploreJson } from '../../report/explore/explore-json.js';
-import type { AnyRun, ExploreReport } from '../../report/explore/explore-report.js';
 import {
+  type AnyRun,
+  type ExploreReport,
   CORE_SAFETY_PROPERTIES,
   hasInvariant,
   reportedViolationOf,
@@ -13,11 +15,11 @@ import { toPrintableJson } from '../../report/text/terminal.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import { print, printError } from '../terminal/print.js';
-import { paintVerdict } from '../terminal/terminal.js';
 import { saveResult } from '../terminal/save-text.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
+import { paintVerdict } from '../terminal/terminal.js';
 import type { ExploreOptions } from './explore-options.js';
 import { formatExploreCommand } from './repeat-command.js';
-import { chooseExitCode } from '../terminal/strict-note.js';
 
 /** Serializes the counterexample as a trace, or returns undefined if there is no violation. */
 function counterexampleTrace<R extends AnyRun>(report: ExploreReport<R>): string | undefined {

@@ -1,10 +1,10 @@
 /**
  * The table of protocols that `--protocol` selects, with their mutants and default bounds.
  */
-import type { ModelBounds } from '../../../model/mutants/bounds.js';
-import { boundsOfMutant } from '../../../model/mutants/bounds.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
+
+import { type ModelBounds, boundsOfMutant } from '../../../model/mutants/bounds.js';
 import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
 import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { Verdict } from '../../../model/rules/rules.js';

@@ -2,41 +2,39 @@
  * `paxcheck prove`: proves the inductive invariant for any number of acceptors, ballots and values,
  * for single-decree Paxos, Multi-Paxos or a register.
  */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
+import { type Outcome, exitCodeOf } from '../../base/exit-code.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
 import { mutantsOf } from '../../engine/paxos/model-config.js';
-import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
-import type { QuorumRule } from '../../prove/system/invariant.js';
-import type { Proof } from '../../prove/prove.js';
-import { prove, cachingSolver as withCache } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
+import { SolverMissing, z3Solver } from '../../prove/formula/z3.nodejs.js';
+import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
+import { type Proof, prove, cachingSolver as withCache } from '../../prove/prove.js';
+import type { QuorumRule } from '../../prove/system/invariant.js';
 import { logSystem } from '../../prove/system/log.js';
+import type { System } from '../../prove/system/system.js';
 import {
   hasFormulas,
   registerSystemNamed,
   quorumRuleFor,
   systemNamed,
 } from '../../prove/system/variants.js';
-import type { System } from '../../prove/system/system.js';
-import { SolverMissing, z3Solver } from '../../prove/formula/z3.nodejs.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
-import type { Outcome } from '../../base/exit-code.js';
-import { exitCodeOf } from '../../base/exit-code.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { parsePositive } from '../terminal/options.js';
+import { print, printError } from '../terminal/print.js';
+import { createProgressLine } from '../terminal/progress.js';
+import { saveText } from '../terminal/save-text.js';
+import { paint } from '../terminal/terminal.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import { requireMutant } from './exploration.js';
 import { toEngineProtocol } from './protocols.js';
 import { FIRST_PROGRESS_MS } from './search-limits.js';
-import { parsePositive } from '../terminal/options.js';
-import { createProgressLine } from '../terminal/progress.js';
-import { saveText } from '../terminal/save-text.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { protocolOption } from '../terminal/usage-hints.js';
-import { paint } from '../terminal/terminal.js';
-import { UsageError, fileGuard } from '../../base/usage-error.js';
-import { print, printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -1,4 +1,5 @@
 /** Writes the command that repeats a run of `explore`. */
+
 import { showArgument } from '../../trace/parse/show.js';
 import { exploreFlagOf, isGiven } from './option-conflicts.js';
 

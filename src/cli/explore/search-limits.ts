@@ -1,21 +1,21 @@
 /** Gives a search of `explore` its limits, its progress output and Ctrl-C handling. */
+
 import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { count } from '../../base/base.js';
-import type {
-  Progress,
-  SearchLimits,
-  SetupLimits,
-  TaskProgress,
-} from '../../engine/search-limits.js';
-import { SetupStopped } from '../../engine/search-limits.js';
 import { defaultMemoryBytes } from '../../engine/general/heap.nodejs.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
+import {
+  type Progress,
+  type SearchLimits,
+  type SetupLimits,
+  type TaskProgress,
+  SetupStopped,
+} from '../../engine/search-limits.js';
 import { LONG_SEARCH_SECONDS } from '../../report/explore/reduction-text.js';
-import type { ProgressLine } from '../terminal/progress.js';
-import { createProgressLine } from '../terminal/progress.js';
 import { REPEATED_SIGNAL_MS } from '../terminal/interrupt.js';
 import { printError, sleepSync } from '../terminal/print.js';
+import { type ProgressLine, createProgressLine } from '../terminal/progress.js';
 
 export interface SearchLimitOptions {
   memory?: number | undefined;

@@ -1,4 +1,5 @@
 /** What `explore` and `live` say during a search, after Ctrl-C, and after a pass. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
 import { exploreCommand } from './explore.js';

@@ -1,4 +1,5 @@
 /** The topics of `paxcheck explain` that the tables of the shipped specification define. */
+
 import { readFileSync } from 'node:fs';
 import { EXCEPTIONS, isExceptionId } from '../../../model/rules/exceptions.js';
 import type { ReportTopic } from '../../report/explore/explain-rule.js';

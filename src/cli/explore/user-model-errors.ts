@@ -1,14 +1,15 @@
 /** Turns any failure of a user's model into a ModelError that names the user's file and line. */
+
 import { spawnSync } from 'node:child_process';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LimitError } from '../../base/base.js';
 import { BUILD_FIRST_HINT } from '../../base/module-exports.js';
+import { UsageError } from '../../base/usage-error.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { UsageError } from '../../base/usage-error.js';
 
 /** The folders of paxcheck's own code, in a checkout and in the build. */
 const OWN_FOLDERS = ['src', 'model', 'parts'].map((name) =>

@@ -1,11 +1,16 @@
 /** `paxcheck explore --module`: loads a user's model and checks it. */
+
 import Module from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
-import type { FailureListener } from '../../engine/general/model-error.js';
-import { ModelError } from '../../engine/general/model-error.js';
+import { listExportHolders, readExport } from '../../base/module-exports.js';
+import { hasFields } from '../../base/objects.js';
+import { LOAD_LIMIT_MS, unlessStuck } from '../../base/stuck.js';
+import { UsageError } from '../../base/usage-error.js';
+import { type FailureListener, ModelError } from '../../engine/general/model-error.js';
+import { isFile } from '../../inputs/paths.js';
 import { failureContextLines } from '../../report/explore/general/failure-context.js';
 import { moduleModel } from '../../report/explore/general/module-report.js';
 import { withStuckStates } from '../../report/explore/general/recovery-report.js';
@@ -15,14 +20,9 @@ import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { withDefaultOptimization } from '../loader/optimization.js';
 import { printError } from '../terminal/print.js';
 import { prepareForUserCode, unlessUserCodeFails } from '../terminal/user-work.js';
-import { LOAD_LIMIT_MS, unlessStuck } from '../../base/stuck.js';
-import { listExportHolders, readExport } from '../../base/module-exports.js';
-import { hasFields } from '../../base/objects.js';
-import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
 import { withModelErrors } from './user-model-errors.js';
-import { isFile } from '../../inputs/paths.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,14 +1,14 @@
 /** Determines the language of the user's project, and asks the user if it is ambiguous. */
+
 import { once } from 'node:events';
 import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { quoteArgument } from '../../base/shell.js';
 import { UsageError } from '../../base/usage-error.js';
-import { detectLanguages, languagesOfSources } from './detect-languages.js';
-import { LANGUAGES, languagesFor } from './languages.js';
-import type { TemplateKind } from './languages.js';
-import { listUserFiles } from './user-files.js';
 import { print } from '../terminal/print.js';
+import { detectLanguages, languagesOfSources } from './detect-languages.js';
+import { LANGUAGES, languagesFor, type TemplateKind } from './languages.js';
+import { listUserFiles } from './user-files.js';
 
 const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
   logs: "Write the traces yourself, as paxcheck's docs/guides/trace-your-tests.md describes.",

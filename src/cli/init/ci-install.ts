@@ -1,4 +1,5 @@
 /** Determines where the generated CI job gets paxcheck, which is in no registry. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';

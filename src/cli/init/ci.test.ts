@@ -2,8 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { initProject } from './init.js';
-import { STARTER_KINDS } from './languages.js';
-import type { StarterKind } from './languages.js';
+import { STARTER_KINDS, type StarterKind } from './languages.js';
 import { createProject } from './testing/projects.js';
 
 it('gives each template of one project its own workflow', async () => {

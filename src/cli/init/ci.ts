@@ -2,17 +2,21 @@
  * Generates the CI job of `paxcheck init`: a workflow for GitHub, or a fragment of .gitlab-ci.yml for
  * GitLab.
  */
+
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { quoteForSh } from '../../base/shell.js';
 import { packageManagerOf } from './package-manager.js';
-import { goModuleOf, hasAnyFile, posixPathBetween, readProjectFile } from './project.js';
-import type { CiService } from './project.js';
-import { addVitest } from './starter.js';
-import type { Starter } from './starter.js';
+import {
+  goModuleOf,
+  hasAnyFile,
+  posixPathBetween,
+  readProjectFile,
+  type CiService,
+} from './project.js';
+import { addVitest, type Starter } from './starter.js';
 import { withCiLoader } from './typescript-loader.js';
-import { NODE_IMAGE } from './vector-starters.js';
-import type { VectorStarter } from './vector-starters.js';
+import { NODE_IMAGE, type VectorStarter } from './vector-starters.js';
 
 interface Project {
   readonly language: string;

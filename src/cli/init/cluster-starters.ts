@@ -1,4 +1,5 @@
 /** The cluster tests of each language: what they depend on, and how to run them. */
+
 import { packagePath } from '../terminal/shipped.js';
 import { isLibraryTemplate } from './library-files.js';
 import { packageManagerOf } from './package-manager.js';
@@ -9,8 +10,7 @@ import {
   posixPathBetween,
   readPackageJson,
 } from './project.js';
-import { installPytest, installSerdeJson } from './starter.js';
-import type { Starter } from './starter.js';
+import { installPytest, installSerdeJson, type Starter } from './starter.js';
 
 /**
  * Each language's folder has the layout that its files get in the project. A single leading

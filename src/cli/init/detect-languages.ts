@@ -1,4 +1,5 @@
 /** Detects a project's languages from its build files and source files, supported or not. */
+
 import { extname } from 'node:path';
 import { LANGUAGES } from './languages.js';
 import { dependenciesOf, hasTestScript, listProjectFiles } from './project.js';

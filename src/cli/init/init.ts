@@ -5,30 +5,33 @@
  * each language, ci.ts and ci-install.ts generate the CI job, and paxcheck-command.ts determines how
  * to invoke paxcheck there. vectors.ts and vector-starters.ts implement `--vectors`.
  */
+
 import { existsSync } from 'node:fs';
 import { join, normalize, relative } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import { protectSeparators } from '../../base/shell.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
+import { UsageError } from '../../base/usage-error.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
 import { collectRepeated } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
-import { UsageError } from '../../base/usage-error.js';
 import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';
-import { STARTER_KINDS, LANGUAGES, languagesFor } from './languages.js';
-import type { StarterKind } from './languages.js';
+import { STARTER_KINDS, LANGUAGES, languagesFor, type StarterKind } from './languages.js';
 import { enterFolder, localCommand } from './local-commands.js';
 import { paxcheckCommandFor, powerShellAdvice, setPaxcheckVariable } from './paxcheck-command.js';
-import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
-import type { CiService } from './project.js';
+import { CI_SERVICES, repositoryOf, detectCiService, type CiService } from './project.js';
 import { requirementsOf } from './requirements.js';
 import type { Starter } from './starter.js';
 import { withLocalLoader } from './typescript-loader.js';
 import { initVectors, printVectorsResult } from './vectors.js';
-import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
-import type { WrittenFiles } from './write-files.js';
+import {
+  filesOf,
+  printFiles,
+  requireProjectFolder,
+  writeNewFiles,
+  type WrittenFiles,
+} from './write-files.js';
 
 const HELP: HelpPage = {
   examples: [

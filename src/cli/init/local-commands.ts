@@ -1,4 +1,5 @@
 /** Adapts the commands of a starter, which are written for CI's Linux, to the user's system. */
+
 import { spawnSync } from 'node:child_process';
 import { resolve, win32 } from 'node:path';
 import { quoteArgument } from '../../base/shell.js';

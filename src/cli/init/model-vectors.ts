@@ -1,4 +1,5 @@
 /** Loads and checks a user's model for `vectors --module` and `init --vectors --module`. */
+
 import { basename } from 'node:path';
 import { count, LimitError, plural } from '../../base/base.js';
 import { formatCommand } from '../../base/shell.js';
@@ -6,14 +7,17 @@ import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import type { ProtocolSearchResult } from '../../engine/general/protocol.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import type { ModelVectors, NodeVectors } from '../../vectors/model/model-vectors.js';
-import { generateModelVectors } from '../../vectors/model/model-vectors.js';
+import {
+  type ModelVectors,
+  type NodeVectors,
+  generateModelVectors,
+} from '../../vectors/model/model-vectors.js';
 import { caseCountOf, modelVectorsReadme, percent } from '../../vectors/model/readme.js';
 import { serializeVectorFile } from '../../vectors/table/serialize.js';
-import { vectorSpecTexts } from '../terminal/shipped.js';
 import { runInterruptibly, withSearchLimits } from '../explore/search-limits.js';
 import { withUserModel } from '../explore/user-model.js';
 import { printError } from '../terminal/print.js';
+import { vectorSpecTexts } from '../terminal/shipped.js';
 
 export interface ModelVectorRequest {
   readonly param: readonly string[];

@@ -1,4 +1,5 @@
 /** `init --vectors --module` runs in a process of its own, because loading a model redirects stdout. */
+
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

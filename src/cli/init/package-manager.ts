@@ -1,4 +1,5 @@
 /** The commands of the project's Node package manager. */
+
 import { dirname, resolve } from 'node:path';
 import { hasAnyFile, readPackageJson, readProjectFile, repositoryOf } from './project.js';
 

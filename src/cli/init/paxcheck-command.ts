@@ -1,4 +1,5 @@
 /** Determines how to invoke paxcheck from the user's project. */
+
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { quoteArgument, singleQuote } from '../../base/shell.js';

@@ -1,6 +1,6 @@
 /** Inspects the user's project: its files and dependencies, its test folder and its CI service. */
-import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
-import type { Dirent } from 'node:fs';
+
+import { existsSync, readFileSync, readdirSync, statSync, type Dirent } from 'node:fs';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
 

@@ -1,4 +1,5 @@
 /** The oldest version of each language that the templates support. */
+
 import type { TemplateKind } from './languages.js';
 import { goModuleOf, readProjectFile } from './project.js';
 

@@ -1,4 +1,5 @@
 /** A starter is a set of template files. These helpers fit one to the project's test tools. */
+
 import { join } from 'node:path';
 import { packageManagerOf } from './package-manager.js';
 import { hasAnyFile, mentions, testFolder } from './project.js';

@@ -1,4 +1,5 @@
 /** Tells the user's files from those that an earlier `paxcheck init` wrote. */
+
 import { LANGUAGES } from './languages.js';
 import { listProjectFiles, posixPathBetween } from './project.js';
 

@@ -1,4 +1,5 @@
 /** The vector runner of each language: where its files go, what it depends on, and how to run it. */
+
 import { packageManagerOf } from './package-manager.js';
 import { dependenciesOf, mentions, testFolder } from './project.js';
 import {
@@ -13,8 +14,8 @@ import {
   isMaven,
   javaBuildTool,
   javaTestCommand,
+  type Starter,
 } from './starter.js';
-import type { Starter } from './starter.js';
 
 export interface VectorStarter extends Starter {
   /** The file in which the user connects their own implementation. */

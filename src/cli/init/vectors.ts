@@ -1,23 +1,28 @@
 /** `paxcheck init --vectors`: copies the test vectors and a runner into the user's project. */
+
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
 import { protectSeparators } from '../../base/shell.js';
+import { UsageError } from '../../base/usage-error.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
-import { UsageError } from '../../base/usage-error.js';
 import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { VECTOR_JOB_GENERATORS } from './ci.js';
 import { LANGUAGES, languagesFor } from './languages.js';
 import { enterFolder, localCommand } from './local-commands.js';
 import { paxcheckCommandFor } from './paxcheck-command.js';
-import { detectCiService, repositoryOf } from './project.js';
-import type { CiService } from './project.js';
+import { detectCiService, repositoryOf, type CiService } from './project.js';
 import { requirementsOf } from './requirements.js';
-import { forModel } from './vector-starters.js';
-import type { VectorStarter } from './vector-starters.js';
-import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
-import type { NewFile, WrittenFiles } from './write-files.js';
+import { forModel, type VectorStarter } from './vector-starters.js';
+import {
+  filesOf,
+  printFiles,
+  requireProjectFolder,
+  writeNewFiles,
+  type NewFile,
+  type WrittenFiles,
+} from './write-files.js';
 
 const VECTOR_FOLDER = 'paxos-vectors';
 const GITHUB_WORKFLOW = '.github/workflows/paxos-vectors.yml';

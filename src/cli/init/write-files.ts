@@ -1,11 +1,16 @@
 /** Adds files to the user's project without changing any existing file. */
+
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { UsageError } from '../../base/usage-error.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
-import { UsageError } from '../../base/usage-error.js';
-import { describeDifference, differenceOf, isLibraryTemplate } from './library-files.js';
-import type { DifferingFile } from './library-files.js';
+import {
+  describeDifference,
+  differenceOf,
+  isLibraryTemplate,
+  type DifferingFile,
+} from './library-files.js';
 import { readProjectFile } from './project.js';
 import type { Starter } from './starter.js';
 

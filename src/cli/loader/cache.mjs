@@ -1,4 +1,5 @@
 // Keeps compiled TypeScript on disk, so that a second run need not load a compiler.
+
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import process from 'node:process';

@@ -2,6 +2,7 @@
 // on every version, so each such file becomes two ES modules: a definition, which only links to the
 // definitions that it requires, and a front, which runs it and exports its names. The files thus
 // run in the order of CommonJS, and yet can import, and be imported by, any ES module.
+
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';

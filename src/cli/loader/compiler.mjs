@@ -1,6 +1,7 @@
 // Compiles paxcheck's own sources in a checkout, one file at a time. ts-node compiles the
 // maintainers' tools. The rest gets swc, which is several times as fast, and which `npm start`
 // installs. program.mjs compiles users' files.
+
 import { Buffer } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,5 @@
 // Tells apart the files that the loader treats differently.
+
 import { existsSync } from 'node:fs';
 import { fileURLToPath, URL } from 'node:url';
 

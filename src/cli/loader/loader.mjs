@@ -3,6 +3,7 @@
  * never inspect the next hook's result, which may be a promise, so register.mjs can give them to
  * either of Node's APIs.
  */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath, URL } from 'node:url';
 import { withCache } from './cache.mjs';

@@ -1,5 +1,6 @@
 // Compiles a user's TypeScript file together with the files that it imports. Only a compiler that
 // sees them all knows, as tsc does, which imported names are types, and what a const enum holds.
+
 import { createRequire, isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL, URL } from 'node:url';

@@ -1,5 +1,6 @@
 // Reads the tsconfig.json that governs a user's file, and says how to compile the file so that it
 // means what the project's own tsc makes of it.
+
 import { dirname, basename, join } from 'node:path';
 
 /** @import * as TypeScript from 'typescript' */

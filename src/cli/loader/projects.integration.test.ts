@@ -1,4 +1,5 @@
 /** The oracle is what Node prints for the output of tsc. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -3,6 +3,7 @@
  * Node's own compile cache is not enough: Node 20 has none, and later versions omit lazily compiled
  * functions, which are nearly all functions.
  */
+
 import type { Script } from 'node:vm';
 
 // Use getBuiltinModule, because a static import would load every export of these modules, which is

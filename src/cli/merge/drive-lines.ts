@@ -1,11 +1,9 @@
 /** Parses the output of `paxcheck drive --role cluster --json --shard i/n`. */
+
 import { hasFields } from '../../base/objects.js';
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
-import type { ClusterReport } from '../../drive/drive.js';
-import { NO_COVERAGE } from '../../drive/drive.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+import { type Shard, parseShard } from '../../base/shard.js';
+import { type ClusterReport, NO_COVERAGE } from '../../drive/drive.js';
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import type { JsonObject } from '../../trace/parse/parse.js';
 import { isBoolean, isCount, isList, isShard, isVerdict, fieldReader } from './fields.js';
 

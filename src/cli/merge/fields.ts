@@ -1,8 +1,8 @@
 /** Validates the fields of the result files that `paxcheck merge` reads. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import { parseShard } from '../../base/shard.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import type { JsonObject } from '../../trace/parse/parse.js';
 import { showJson } from '../../trace/parse/show.js';
 

@@ -7,8 +7,7 @@ import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { exitCodeForTally } from '../check/tally.js';
 import { VerdictMerger } from './merger.js';
-import type { LineCounts } from './verdict-lines.js';
-import { ZERO_LINE_COUNTS, readVerdicts } from './verdict-lines.js';
+import { type LineCounts, ZERO_LINE_COUNTS, readVerdicts } from './verdict-lines.js';
 
 let folder = '';
 beforeAll(() => {

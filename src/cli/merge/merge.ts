@@ -1,28 +1,26 @@
 /** `paxcheck merge`: combines the results of several `check --json` or `drive --json` jobs. */
+
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
+import { UsageError } from '../../base/usage-error.js';
 import { identityOf } from '../../inputs/unique-files.js';
-import { TraceError } from '../../trace/parse/errors.js';
-import { toPrintable } from '../../trace/parse/show.js';
+import { toPrintableJson } from '../../report/text/terminal.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { VERDICT_FILES } from '../../trace/files/folder.js';
+import { TraceError } from '../../trace/parse/errors.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import { RUNS_NOT_CHECKED_WARNING } from '../check/run.js';
-import { UsageError } from '../../base/usage-error.js';
-import type { FailedJob, ShardResult } from './drive-lines.js';
-import { parseDriveLine } from './drive-lines.js';
+import { exitCodeForTally, formatTally, countTraces } from '../check/tally.js';
+import { type HelpPage, withHelp } from '../terminal/help.js';
+import { openInputFiles } from '../terminal/input-files.js';
+import { print, printError } from '../terminal/print.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
+import { VERSION } from '../terminal/version.js';
+import { type FailedJob, type ShardResult, parseDriveLine } from './drive-lines.js';
 import { mergeDriveJobs } from './drive-merger.js';
 import { exitCodeForMergedDrive, printMergedDrive } from './drive-output.js';
 import { VerdictMerger } from './merger.js';
-import { exitCodeForTally, formatTally, countTraces } from '../check/tally.js';
-import type { LineCounts } from './verdict-lines.js';
-import { ZERO_LINE_COUNTS, addLineCounts, readVerdicts } from './verdict-lines.js';
-import { openInputFiles } from '../terminal/input-files.js';
-import type { HelpPage } from '../terminal/help.js';
-import { withHelp } from '../terminal/help.js';
-import { toPrintableJson } from '../../report/text/terminal.js';
-import { VERSION } from '../terminal/version.js';
-import { print, printError } from '../terminal/print.js';
-import { chooseExitCode } from '../terminal/strict-note.js';
+import { type LineCounts, ZERO_LINE_COUNTS, addLineCounts, readVerdicts } from './verdict-lines.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -2,15 +2,19 @@
  * Combines the verdicts of many jobs as if one job had checked everything. It keeps only each
  * trace's hash, verdict and location in memory.
  */
+
 import { VERDICTS } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+import { formatShard, missingShards } from '../../base/shard.js';
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import { showText } from '../../trace/parse/show.js';
 import { InputLog } from '../check/input-log.js';
-import { formatShard, missingShards } from '../../base/shard.js';
-import type { TallyEntry, Tally } from '../check/tally.js';
-import { addToTally as addVerdictToTally, emptyTally } from '../check/tally.js';
+import {
+  type TallyEntry,
+  type Tally,
+  addToTally as addVerdictToTally,
+  emptyTally,
+} from '../check/tally.js';
 import type { LineCounts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
 interface RecordedVerdict

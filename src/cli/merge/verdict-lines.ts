@@ -1,18 +1,14 @@
 /** Parses the output lines of `paxcheck check --json`. */
-import { quoteUnsafeNumbers } from '../../trace/wire/wide-numbers.js';
+
 import type { Verdict } from '../../../model/rules/rules.js';
+import { type Shard, parseShard } from '../../base/shard.js';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { VERDICT_FORMATS } from '../../trace/files/folder.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { toPrintable } from '../../trace/parse/show.js';
-import { isInternalError, traceError } from '../../trace/parse/errors.js';
-import type { Line } from '../../trace/parse/lines.js';
-import { LineSplitter } from '../../trace/parse/lines.js';
-import { parseLine } from '../../trace/parse/parse.js';
-import type { JsonObject } from '../../trace/parse/parse.js';
-import { showJson } from '../../trace/parse/show.js';
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
+import { type SourcePosition, isInternalError, traceError } from '../../trace/parse/errors.js';
+import { type Line, LineSplitter } from '../../trace/parse/lines.js';
+import { parseLine, type JsonObject } from '../../trace/parse/parse.js';
+import { toPrintable, showJson } from '../../trace/parse/show.js';
+import { quoteUnsafeNumbers } from '../../trace/wire/wide-numbers.js';
 import type { TallyEntry } from '../check/tally.js';
 import {
   INVALID_LINE_HINT,

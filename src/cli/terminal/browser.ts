@@ -1,11 +1,11 @@
 /** Opens the teaching page in a browser, optionally with traces loaded. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../base/usage-error.js';
-import type { EmbeddedTrace } from './web-server.js';
-import { servePage } from './web-server.js';
 import { print, printError } from './print.js';
+import { type EmbeddedTrace, servePage } from './web-server.js';
 
 /**
  * The possible locations of the built page: beside the code in dist/, or in the last build when

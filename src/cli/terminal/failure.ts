@@ -1,10 +1,13 @@
 /** Prints errors for users: what is wrong, where, and what to do next. */
-import { CheckpointError } from '../../engine/threads/errors.js';
-import { ModelError } from '../../engine/general/model-error.js';
+
 import { LimitError } from '../../base/base.js';
+import { type Outcome, exitCodeOf } from '../../base/exit-code.js';
 import { TempFolderError } from '../../base/temp-error.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
+import { UsageError } from '../../base/usage-error.js';
+import { ModelError } from '../../engine/general/model-error.js';
+import { CheckpointError } from '../../engine/threads/errors.js';
 import {
+  type SourcePosition,
   TraceError,
   describeError,
   isInternalError,
@@ -12,9 +15,6 @@ import {
 } from '../../trace/parse/errors.js';
 import { showJson, toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Outcome } from '../../base/exit-code.js';
-import { exitCodeOf } from '../../base/exit-code.js';
-import { UsageError } from '../../base/usage-error.js';
 import { printError } from './print.js';
 
 /** Classifies an error that a user can fix. Returns undefined for any other error. */

@@ -1,6 +1,6 @@
 /** Gives a command a short `--help` and a complete `--help-all`. */
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { CommanderError, Option } from '@commander-js/extra-typings';
+
+import { type CommandUnknownOpts, CommanderError, Option } from '@commander-js/extra-typings';
 import { exitCodeOf } from '../../base/exit-code.js';
 
 export interface HelpPage {

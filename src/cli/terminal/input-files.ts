@@ -1,8 +1,8 @@
 /** Opens the input files named on the command line. */
-import { toPrintable } from '../../trace/parse/show.js';
-import type { TraceSourceFile } from '../../trace/files/files.js';
-import { openTraces } from '../../trace/files/files.js';
+
+import { type TraceSourceFile, openTraces } from '../../trace/files/files.js';
 import type { SkippedFile, InputFileKind } from '../../trace/files/folder.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import { printError } from './print.js';
 
 /** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */

@@ -1,4 +1,5 @@
 /** Lets a command report what it has found before a signal ends it. */
+
 import { constants } from 'node:os';
 import { reportFailure } from './failure.js';
 import { printSynchronously, sleepSync } from './print.js';

@@ -1,14 +1,15 @@
 /** Builds the commands that a report suggests for a trace with a violation. */
+
 import { readdirSync } from 'node:fs';
 import { isMacMetadata } from '../../base/mac-metadata.js';
 import { formatCommand } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { HistoryOptions } from '../../history/options.js';
+import { isFile } from '../../inputs/paths.js';
 import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
 import type { NextCommand } from '../../report/check/summary-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
-import { isFile } from '../../inputs/paths.js';
 
 /** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
 function programWords(): string[] {

@@ -2,10 +2,10 @@
  * Option value parsers shared by several commands. Each throws an error that says what was
  * expected.
  */
+
 import { availableParallelism } from 'node:os';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { Quorums } from '../../../model/quorum.js';
-import { flexible, grid, majorities } from '../../../model/quorum.js';
+import { type Quorums, flexible, grid, majorities } from '../../../model/quorum.js';
 import { UsageError } from '../../base/usage-error.js';
 
 export const MAX_THREADS = 32;

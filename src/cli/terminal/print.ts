@@ -1,4 +1,5 @@
 /** Reserves standard output for the report, and keeps a closed pipe from changing the exit code. */
+
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { exitCodeOf } from '../../base/exit-code.js';

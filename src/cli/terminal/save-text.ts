@@ -1,4 +1,5 @@
 /** Writes the output files named on the command line. */
+
 import {
   appendFileSync,
   closeSync,
@@ -8,9 +9,8 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
+import { type FileGuard, UsageError, fileGuard } from '../../base/usage-error.js';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
-import type { FileGuard } from '../../base/usage-error.js';
-import { UsageError, fileGuard } from '../../base/usage-error.js';
 import { reportFailure } from './failure.js';
 import { writeWhole } from './print.js';
 import { resolveOutputPaths, standardDescriptorOf } from './target-file.js';

@@ -1,6 +1,7 @@
 /**
  * Locates files that ship with paxcheck, so that paths in help texts work wherever it is installed.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';

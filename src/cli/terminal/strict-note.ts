@@ -1,4 +1,5 @@
 /** Tells the user when a command has found a deviation, and yet exits with 0. */
+
 import { printError } from './print.js';
 
 let pendingNote: string | undefined;

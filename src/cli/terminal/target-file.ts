@@ -1,4 +1,5 @@
 /** Helpers for output files that are written incrementally but appear only when complete. */
+
 import { randomBytes } from 'node:crypto';
 import {
   accessSync,
@@ -11,8 +12,8 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { mayBeTrace } from '../../trace/files/folder.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
+import { mayBeTrace } from '../../trace/files/folder.js';
 
 /** Returns the descriptor of standard output or standard error, if `file` is a name for it. */
 export function standardDescriptorOf(file: string): number | undefined {

@@ -5,6 +5,7 @@
  * This folder holds the I/O that commands share: options.ts parses option values, target-file.ts
  * and save-text.ts write files, progress.ts shows progress, and failure.ts prints errors.
  */
+
 import { styleText } from 'node:util';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { escapeControls } from '../../trace/parse/show.js';

@@ -1,4 +1,5 @@
 /** Each test makes a mistake, and then follows the advice. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,6 +1,6 @@
 /** Advice for command lines that the parser rejects, but whose intention is clear. */
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+
+import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { toPrintable } from '../../trace/parse/show.js';
 
 /** Returns advice for Commander's error with this code, after `command` has failed to parse. */

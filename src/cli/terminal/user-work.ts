@@ -1,4 +1,5 @@
 /** Keeps what a user's module leaves running from spoiling the verdict, or the end of the command. */
+
 import { flushOutput, redirectModuleOutput } from './print.js';
 
 /** How long the module's timers get to run out, and to fail, before the report. */

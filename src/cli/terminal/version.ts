@@ -1,4 +1,5 @@
 /** Reads the package version from package.json, whether running from src/ or dist/. */
+
 import { existsSync, readFileSync } from 'node:fs';
 
 const packageJsonCandidates = ['../../../package.json', '../../../../package.json'].map(

@@ -2,9 +2,9 @@
  * Serves a single page to the local machine only. The server listens on loopback and rejects
  * requests with a foreign Host header.
  */
+
 import { createHash } from 'node:crypto';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer } from 'node:http';
+import { type IncomingMessage, type ServerResponse, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { UsageError } from '../../base/usage-error.js';
 

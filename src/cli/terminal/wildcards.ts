@@ -1,4 +1,5 @@
 /** Expands wildcards in the input paths of every command, because Windows shells pass them on. */
+
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { UsageError } from '../../base/usage-error.js';
 import { findMatches, hasWildcard } from '../../inputs/glob.js';

@@ -1,7 +1,8 @@
 /** Runs commands that serve or print the page, and reads the files that they embed in it. */
+
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { randomUUID } from 'node:crypto';
 import { dirname } from 'node:path';
 import { bundled } from '../../testing/bundled.mjs';
 import { startPaxcheck } from '../../testing/cli.js';

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NamingOptions } from './alternative-namings.js';
-import { alternativeNamings, unequalNaming } from './alternative-namings.js';
+import { type NamingOptions, alternativeNamings, unequalNaming } from './alternative-namings.js';
 
 const OPTIONS: NamingOptions = {
   kind: 'integer',

@@ -1,11 +1,15 @@
 /** Converts an acceptor's answer from the wire format to the model's representation. */
-import type { Reply, Request, Value } from '../../../model/types.js';
-import { compareReplies } from '../../../model/types.js';
+
+import { type Reply, type Request, type Value, compareReplies } from '../../../model/types.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import { SlotTokenCodec } from '../adapter/module/slot-tokens.js';
-import type { BallotMention, ReportedState, TokenCodec } from '../adapter/module/tokens.js';
-import { normalizeRefusal } from '../adapter/module/tokens.js';
+import {
+  type BallotMention,
+  type ReportedState,
+  type TokenCodec,
+  normalizeRefusal,
+} from '../adapter/module/tokens.js';
 import type { Input } from './alphabet.js';
 
 /** An acceptor's response to one input. */

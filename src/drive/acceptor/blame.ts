@@ -1,4 +1,5 @@
 /** Finds the acceptor rule violations that cause a cluster counterexample. */
+
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { Alphabet } from './alphabet.js';
 import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from './check-answer.js';

@@ -2,13 +2,11 @@
  * Checks an acceptor's answers against the model's acceptor rules, given the history of earlier
  * answers.
  */
-import type { FailedConjunct, Guard } from '../../../model/guard.js';
-import type { StateInvariant } from '../../../model/properties/properties.js';
-import type { Ballot, Names, PromiseMessage, Reply, Value } from '../../../model/types.js';
-import { blockedBy } from '../../../model/guard.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+
+import { type FailedConjunct, type Guard, blockedBy } from '../../../model/guard.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
+import type { StateInvariant } from '../../../model/properties/properties.js';
 import {
   nackPromiseKept,
   oneVotePerBallot,
@@ -22,11 +20,18 @@ import {
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
 import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import { synod } from '../../../model/synod.js';
-import type { Input } from './alphabet.js';
-import type { AcceptorAnswer } from './acceptor.js';
-import type { AcceptorHistory, CheckingBounds } from './slot-projection.js';
-import { projectOntoSlots } from './slot-projection.js';
+import {
+  type Ballot,
+  type Names,
+  type PromiseMessage,
+  type Reply,
+  type Value,
+  PLAIN_NAMES,
+} from '../../../model/types.js';
 import type { BallotMention } from '../adapter/module/tokens.js';
+import type { AcceptorAnswer } from './acceptor.js';
+import type { Input } from './alphabet.js';
+import { type AcceptorHistory, type CheckingBounds, projectOntoSlots } from './slot-projection.js';
 
 /** Everything that the tester has sent to an acceptor and received from it so far. */
 export interface AcceptorContext extends AcceptorHistory {

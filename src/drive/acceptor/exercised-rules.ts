@@ -3,12 +3,12 @@
  * the input would violate the rule. A rule that no input exercised is reported as "not tested"
  * rather than as satisfied.
  */
+
+import { valuesInSlot } from '../../../model/slots.js';
 import type { Reply, Vote } from '../../../model/types.js';
 import type { Alphabet, Input } from './alphabet.js';
-import { valuesInSlot } from '../../../model/slots.js';
+import { type AcceptorContext, findReplyViolations, recordInput } from './check-answer.js';
 import { liftReplyFromSlot, projectOntoSlots, slotsAffectedBy } from './slot-projection.js';
-import type { AcceptorContext } from './check-answer.js';
-import { findReplyViolations, recordInput } from './check-answer.js';
 
 type AlphabetBounds = Pick<Alphabet, 'ballots' | 'values'>;
 

@@ -1,11 +1,10 @@
 /** Formats acceptor inputs and answers for reports. */
-import type { Action } from '../../../model/synod.js';
-import type { Names, Reply } from '../../../model/types.js';
-import { initialCluster, synod } from '../../../model/synod.js';
-import { PLAIN_NAMES, showVote } from '../../../model/types.js';
+
+import { type Action, initialCluster, synod } from '../../../model/synod.js';
+import { type Names, type Reply, PLAIN_NAMES, showVote } from '../../../model/types.js';
 import { describeReplies, describeStep } from '../../report/text/run.js';
-import type { Input } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
+import type { Input } from './alphabet.js';
 
 const PLACEHOLDER_CLUSTER = initialCluster(synod(1, 1, 1));
 

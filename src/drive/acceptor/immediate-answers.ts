@@ -3,10 +3,11 @@
  * for automaton learning. One wrapper sends `persist` after each input. The other repeats each
  * message, for acceptors that refuse the first copy.
  */
+
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import type { TokenNaming, TokenCodec } from '../adapter/module/tokens.js';
-import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
 import type { ValueKind } from '../adapter/profiles.js';
+import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
 import type { Input } from './alphabet.js';
 import type { ObservationEdge, ObservationNode } from './observations.js';
 

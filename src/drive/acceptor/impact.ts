@@ -2,18 +2,12 @@
  * Determines whether an acceptor's behaviour can violate safety, by model-checking a cluster of
  * three such acceptors.
  */
-import type { AcceptorMachine } from '../../../model/acceptor.js';
-import type { Leader } from '../../../model/leader.js';
-import { chosenWasRequested } from '../../../model/properties/client-validity.js';
-import type { Property } from '../../../model/properties/properties.js';
-import type { Synod } from '../../../model/synod.js';
-import type { Names, Value } from '../../../model/types.js';
-import type { Exploration } from '../../engine/paxos/engine.js';
-import type { Run } from '../../engine/paxos/counterexample/run.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
-import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../model/acceptor.js';
 import { bitLeader, bitRegister } from '../../../model/bit-register.js';
+import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import {
+  type Leader,
   acceptGuard,
   adoptsHighest,
   quorumOfPhase1,
@@ -21,15 +15,19 @@ import {
   someQuorumAdopts,
 } from '../../../model/leader.js';
 import { log, logAcceptor } from '../../../model/log.js';
-import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
-import { isReported, proposesRequestedValue } from '../../../model/rules/requested-values.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { synod } from '../../../model/synod.js';
+import { chosenWasRequested } from '../../../model/properties/client-validity.js';
+import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
+import type { Property } from '../../../model/properties/properties.js';
+import { isReported, proposesRequestedValue } from '../../../model/rules/requested-values.js';
+import { type Synod, synod } from '../../../model/synod.js';
+import type { Names, Value } from '../../../model/types.js';
 import { LimitError } from '../../base/base.js';
-import { describeViolation, explore } from '../../engine/paxos/engine.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
+import { type Exploration, describeViolation, explore } from '../../engine/paxos/engine.js';
 import type { DriveProfile } from '../adapter/profiles.js';
-import type { Alphabet, InputWord } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
+import type { Alphabet, InputWord } from './alphabet.js';
 
 export interface ImpactSearchOptions {
   readonly ballots: number;

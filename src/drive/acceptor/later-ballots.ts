@@ -4,9 +4,10 @@
  * ballots on disk, hold a lease or are busy. This test retries with higher ballots, as a real
  * leader would.
  */
+
 import type { BallotToken } from '../../trace/wire/wire.js';
-import { BALLOT_OWNERS } from '../adapter/module/tokens.js';
 import { encodeCounter, counterOf } from '../adapter/module/token-text.js';
+import { BALLOT_OWNERS } from '../adapter/module/tokens.js';
 import type { AcceptorSubject } from './acceptor.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
 

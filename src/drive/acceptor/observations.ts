@@ -3,16 +3,17 @@
  * is an input with its answer. Cached sequences are not rerun. If a prefix is rerun as part of a
  * longer sequence, different answers are recorded as nondeterminism.
  */
+
+import type { AcceptorAnswer } from './acceptor.js';
 import type { Alphabet, InputWord } from './alphabet.js';
-import type { ValueRenaming } from './value-symmetry.js';
+import type { SequenceRunner } from './runner.js';
 import {
+  type ValueRenaming,
   canonicalizeWord,
   canonicalizeInput,
   initialRenaming,
   translateAnswer,
 } from './value-symmetry.js';
-import type { SequenceRunner } from './runner.js';
-import type { AcceptorAnswer } from './acceptor.js';
 
 export interface ObservationEdge {
   readonly answer: AcceptorAnswer;

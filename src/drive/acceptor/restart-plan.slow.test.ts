@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
-import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
-import { runAcceptorSuite } from './suite/suite.js';
-import { LocalConnection } from '../adapter/module/module.js';
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../model/acceptor.js';
 import { modelAcceptor } from '../adapter/module/model-acceptor.js';
-import type { AcceptorSubject } from './acceptor.js';
-import { openAcceptorSubject } from './acceptor.js';
+import { LocalConnection } from '../adapter/module/module.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
+import { type AcceptorSubject, openAcceptorSubject } from './acceptor.js';
+import { runAcceptorSuite } from './suite/suite.js';
 
 const options = { ballots: 3, values: 2, seed: 1 };
 

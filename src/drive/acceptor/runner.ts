@@ -7,10 +7,10 @@
  * Each sequence continues from its own copy of the acceptor's disk, taken while the old process was
  * suspended or after it was killed.
  */
+
 import type { DiskCopy } from '../adapter/temp-folder.js';
+import { type AcceptorAnswer, type AcceptorSubject, SMALL_DISK_BYTES } from './acceptor.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
-import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
-import { SMALL_DISK_BYTES } from './acceptor.js';
 
 export interface RunResult {
   /**

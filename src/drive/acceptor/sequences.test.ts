@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Input, InputWord } from './alphabet.js';
-import { Alphabet } from './alphabet.js';
-import { renameValuesByBallot, canonicalizeWord } from './value-symmetry.js';
+import { type Input, type InputWord, Alphabet } from './alphabet.js';
 import { restartSequences, enumerateSequences } from './sequences.js';
+import { renameValuesByBallot, canonicalizeWord } from './value-symmetry.js';
 
 const alphabet = new Alphabet({
   ballots: 3,

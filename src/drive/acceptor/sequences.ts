@@ -1,8 +1,7 @@
 /** Enumerates the input sequences that a correct cluster could send, up to a renaming of values. */
-import type { Alphabet, ProposalCode, InputWord } from './alphabet.js';
-import { NO_PROPOSALS } from './alphabet.js';
-import type { ValueRenaming } from './value-symmetry.js';
-import { canonicalizeInput, initialRenaming } from './value-symmetry.js';
+
+import { type Alphabet, type ProposalCode, type InputWord, NO_PROPOSALS } from './alphabet.js';
+import { type ValueRenaming, canonicalizeInput, initialRenaming } from './value-symmetry.js';
 
 export interface SequenceOptions {
   readonly length: number;

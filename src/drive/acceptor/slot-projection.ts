@@ -2,8 +2,8 @@
  * Projects a Multi-Paxos acceptor's inputs and replies onto one slot, where the single-decree rules
  * apply.
  */
+
 import type { History } from '../../../model/history.js';
-import type { Ballot, Reply, Slots, Vote } from '../../../model/types.js';
 import {
   historyIn,
   namesIn,
@@ -13,6 +13,7 @@ import {
   valuesInSlot,
   votesIn,
 } from '../../../model/slots.js';
+import type { Ballot, Reply, Slots, Vote } from '../../../model/types.js';
 import type { Alphabet, Input } from './alphabet.js';
 
 export type CheckingBounds = Pick<Alphabet, 'values' | 'names' | 'slots'>;

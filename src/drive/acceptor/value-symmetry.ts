@@ -4,9 +4,10 @@
  * order x, y, ... is run, and its answers are translated back. sequences.test.ts compares this with
  * full enumeration.
  */
+
 import type { Reply, Value, Vote } from '../../../model/types.js';
-import type { Alphabet, InputWord } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
+import type { Alphabet, InputWord } from './alphabet.js';
 
 /**
  * The original values in order of first use: entry i is the value that is called i in the canonical

@@ -1,10 +1,10 @@
 /**
  * The command-and-answer channel to an implementation under test, in a child process or in-process.
  */
+
 import type { DriveAnswer, DriveCommand, HelloAnswer, NodeAnswer } from '../../trace/wire/wire.js';
 import type { DriverError } from './error.js';
-import type { AnsweringRole } from './validate.js';
-import { findAnswerProblem } from './validate.js';
+import { type AnsweringRole, findAnswerProblem } from './validate.js';
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 

@@ -4,8 +4,12 @@
  * a command. Whatever is slow or unusual is left to the streams. direct-pipes.integration.test.ts
  * compares the two ways.
  */
-import type { ChildProcess, ChildProcessWithoutNullStreams } from 'node:child_process';
-import { execFileSync } from 'node:child_process';
+
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  execFileSync,
+} from 'node:child_process';
 import { closeSync, constants, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { resolve } from 'node:path';

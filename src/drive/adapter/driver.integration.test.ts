@@ -2,16 +2,15 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { processesWith } from '../../testing/processes.js';
 import { tempVariableName } from '../../base/shell.js';
 import { bundled } from '../../testing/bundled.mjs';
 import { startPaxcheck } from '../../testing/cli.js';
+import { processesWith } from '../../testing/processes.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-import { AdapterProcess } from './driver.js';
-import type { DriverOptions } from './driver.js';
-import { DriverError } from './error.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
 import { signatureOf } from '../cluster/node-failure.js';
+import { AdapterProcess, type DriverOptions } from './driver.js';
+import { DriverError } from './error.js';
 import { createNameOnlyDisks } from './temp-folder.js';
 
 const resolvePath = (relativePath: string): string =>

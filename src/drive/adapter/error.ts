@@ -1,6 +1,7 @@
 /** Failures of an adapter, or of the implementation behind it. They give exit code 4. */
-import { HOST_LIMIT_HINT } from './host-limits.js';
+
 import type { NodeSetting } from '../../trace/wire/wire.js';
+import { HOST_LIMIT_HINT } from './host-limits.js';
 
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'

@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { CliResult } from '../../testing/cli.js';
-import { runPaxcheck } from '../../testing/cli.js';
+import { type CliResult, runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 

@@ -1,4 +1,5 @@
 /** Recovers the numbers of an adapter's answer that `JSON.parse` has changed. */
+
 import { mayHaveUnusualNumber, parseExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { quoteUnsafeNumbers, quoteWideBallots } from '../../trace/wire/wide-numbers.js';

@@ -1,4 +1,5 @@
 /** The quorum sizes with which an implementation of Fast Paxos is tested. */
+
 import { fastQuorums } from '../../../model/fast.js';
 import { majorities, sizeOf } from '../../../model/quorum.js';
 import type { QuorumRule } from '../../trace/wire/wire.js';

@@ -1,4 +1,5 @@
 /** Tells a limit of a cluster host from a failure of the node that it runs. */
+
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const HOST_LIMIT_HINT =

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { isSameJson } from '../../base/objects.js';
 import { isSafeJson, scanJson } from '../../trace/parse/scan.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { isSameJson } from '../../base/objects.js';
 import { cloneJson, copyJson, fingerprintOf } from './json.js';
 
 class Point {

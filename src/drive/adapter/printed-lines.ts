@@ -1,4 +1,5 @@
 /** Collects what nodes print: a process's stderr, or a module's calls of the console. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { format, stripVTControlCharacters } from 'node:util';

@@ -1,4 +1,5 @@
 /** The evidence that an error message gives about a failed child process. */
+
 import type { ChildProcess } from 'node:child_process';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { truncateText } from '../../base/truncate-text.js';

@@ -1,11 +1,10 @@
 /**
  * Starts a child process in its own process group, so that it can be killed with its descendants.
  */
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { spawn } from 'node:child_process';
+
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
-import type { Readable } from 'node:stream';
-import { PassThrough } from 'node:stream';
+import { type Readable, PassThrough } from 'node:stream';
 import { launchOf } from '../../base/launch.js';
 import { cleanUpAtExit } from './cleanup.js';
 import type { DirectPipes } from './direct-pipes.js';

@@ -3,10 +3,15 @@
  * Paxos), as needed to test live implementations. Code in src/drive reads this table instead of
  * comparing profile names.
  */
-import type { Leader } from '../../../model/leader.js';
-import { acceptGuard, quorumOfPhase1, referenceLeader } from '../../../model/leader.js';
-import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
+
+import {
+  type Leader,
+  acceptGuard,
+  quorumOfPhase1,
+  referenceLeader,
+} from '../../../model/leader.js';
 import { REGISTER_OPERATION_TYPES } from '../../trace/client-request.js';
+import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
 import { DriverError } from './error.js';
 
 /** The protocol families that an adapter can declare in its answer to `hello`. */

@@ -2,6 +2,7 @@
  * Blocking reads that cannot hang. Node has no read with a timeout, so a second thread ends a long
  * read by writing one byte into the pipe.
  */
+
 import { readSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 

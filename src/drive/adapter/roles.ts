@@ -1,4 +1,5 @@
 /** Checks that an adapter declares the role under test. */
+
 import { DriverError } from './error.js';
 
 /** An adapter declares the role `node` for the test that `--role cluster` selects. */

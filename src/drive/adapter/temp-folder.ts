@@ -2,6 +2,7 @@
  * Temporary folders that serve as disks for nodes under test. They are removed after use or at
  * exit.
  */
+
 import { randomUUID } from 'node:crypto';
 import {
   cpSync,

@@ -1,7 +1,7 @@
 /** Validates adapter answers against spec/schema/drive.schema.json. */
+
 import { readFileSync } from 'node:fs';
-import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { type ErrorObject, type ValidateFunction, Ajv2020 } from 'ajv/dist/2020.js';
 import type { DriveAnswer, DriveCommand } from '../../trace/wire/wire.js';
 
 type CommandName = DriveCommand['command'];

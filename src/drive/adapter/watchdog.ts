@@ -3,8 +3,8 @@
  * folders exist. When its stdin closes, it kills and removes those still registered. The shell
  * exits when nothing is registered.
  */
-import type { ChildProcess } from 'node:child_process';
-import { spawn } from 'node:child_process';
+
+import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 
 /**

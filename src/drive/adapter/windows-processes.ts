@@ -1,6 +1,6 @@
 /** What starting and killing processes takes on Windows, which has no process groups. */
-import type { ChildProcess, SpawnSyncReturns } from 'node:child_process';
-import { spawnSync } from 'node:child_process';
+
+import { type ChildProcess, type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 const LOCK_NAME = 'paxcheck: starting a process';

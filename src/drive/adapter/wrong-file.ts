@@ -1,4 +1,5 @@
 /** Advice for someone who gives `drive` a file that it takes in another way, or not at all. */
+
 import { quoteArgument } from '../../base/shell.js';
 
 export const TRACE_HINT =

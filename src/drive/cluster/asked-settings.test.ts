@@ -13,8 +13,8 @@ import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { ClusterReport } from './report/report.js';
 import { driveClusterModule } from './search/drive.js';
-import { simulateRun } from './simulation/simulator.js';
 import { numberRun } from './simulation/run-id.js';
+import { simulateRun } from './simulation/simulator.js';
 
 const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', {

@@ -1,8 +1,8 @@
 /** Collects the settings that the nodes of one run ask for. */
+
 import { isSameJson } from '../../base/objects.js';
-import type { RunSetup } from '../../schedule/schedule.js';
-import { setupOf } from '../../schedule/schedule.js';
 import { formatSetting } from '../../report/schedule/setting-text.js';
+import { type RunSetup, setupOf } from '../../schedule/schedule.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { NodeSetting } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';

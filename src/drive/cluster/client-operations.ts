@@ -1,4 +1,5 @@
 /** Follows a register's operations, or a log's reads, to tell which kinds the nodes take and complete. */
+
 import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClientDeed, TraceEvent } from '../../trace/wire/wire.js';

@@ -1,7 +1,8 @@
 /** What an adapter declares about an operator's commands, and what they have left untested. */
-import { Terms } from '../terms.js';
+
 import type { HelloAnswer, QuorumRule } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import { Terms } from '../terms.js';
 
 /** No spare takes the place of one of these, so a small cluster has none. */
 const MIN_FIRST_MEMBERS = 3;

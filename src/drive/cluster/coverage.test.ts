@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
-import type { ClusterCoverage } from './coverage.js';
-import { NO_COVERAGE, mergeCoverage, missingEvidence } from './coverage.js';
+import { type ClusterCoverage, NO_COVERAGE, mergeCoverage, missingEvidence } from './coverage.js';
 
 /** Sends numbered requests to n1, which reports `eventsFor` each, and injects three faults. */
 async function coverageOf(

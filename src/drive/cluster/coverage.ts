@@ -1,21 +1,24 @@
 /** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
-import type { Schedule } from '../../schedule/schedule.js';
+
 import { count, plural } from '../../base/base.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
+import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
+import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
+import { ACTIONS } from '../../schedule/actions.js';
+import { type Schedule, type NodeAction, cutOf, keepsWrites } from '../../schedule/schedule.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
-import type { DrivenCluster } from './cluster.js';
-import { scheduleOfRun, stepsOf } from './steps.js';
 import type { OperationCounts } from './client-operations.js';
+import type { DrivenCluster } from './cluster.js';
 import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
-import type { RequiredKinds } from './required-kinds.js';
-import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
-import { ACTIONS } from '../../schedule/actions.js';
-import type { NodeAction } from '../../schedule/schedule.js';
-import { cutOf, keepsWrites } from '../../schedule/schedule.js';
-import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
-import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
+import {
+  type RequiredKinds,
+  describeUnreportedKinds,
+  mergeRequiredKinds,
+  requiredKindsOf,
+} from './required-kinds.js';
+import { scheduleOfRun, stepsOf } from './steps.js';
 
 type Counts = Readonly<Record<string, number>>;
 

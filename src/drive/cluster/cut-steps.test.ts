@@ -8,10 +8,8 @@ import {
   withoutSearchForHarm,
 } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readRecordedSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
-import type { Schedule } from '../../schedule/schedule.js';
-import { cutOf } from '../../schedule/schedule.js';
-import type { StateStore } from '../adapter/module/model-acceptor.js';
-import { createMemoryStore } from '../adapter/module/model-acceptor.js';
+import { type Schedule, cutOf } from '../../schedule/schedule.js';
+import { type StateStore, createMemoryStore } from '../adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { readingsOf } from './cut-steps.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';

@@ -1,4 +1,5 @@
 /** Ends a failing run once its nodes disagree. The checker still decides the verdict. */
+
 import { isSameJson } from '../../base/objects.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

@@ -2,6 +2,7 @@
  * The clocks of nodes that declare a bound on drift. They follow from that bound and the run's seed,
  * so no change to a schedule can leave the bound. Saved schedules rely on these draws.
  */
+
 import { RandomChoices } from '../../base/random-choices.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 

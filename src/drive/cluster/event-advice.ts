@@ -1,13 +1,13 @@
 /** Says what the events of a cluster's nodes leave unchecked, and which events would help. */
+
 import { count } from '../../base/base.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import { Terms } from '../terms.js';
 import type { ClusterCoverage } from './coverage.js';
 import type { ClusterHarness } from './harness.js';
-import type { JudgedHello } from './outcomes.js';
-import { isOutcomeKind } from './outcomes.js';
+import { type JudgedHello, isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
-import { Terms } from '../terms.js';
 
 /** A reason why a search without findings cannot pass. */
 interface EventGap {

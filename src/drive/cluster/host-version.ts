@@ -1,4 +1,5 @@
 /** Says what a project's copy of a cluster host leaves untested, if a newer one has been shipped. */
+
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };

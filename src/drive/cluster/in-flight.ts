@@ -2,10 +2,11 @@
  * The messages in flight between the nodes of a cluster. Each link has its own queue, so that a
  * step looks at one link only. in-flight.test.ts compares it with a single list.
  */
-import { canonicalJson } from '../../trace/wire/values.js';
+
 import { isSameJson } from '../../base/objects.js';
-import { fingerprintOf } from '../adapter/json.js';
 import type { Envelope } from '../../schedule/schedule.js';
+import { canonicalJson } from '../../trace/wire/values.js';
+import { fingerprintOf } from '../adapter/json.js';
 
 /** A message in flight. */
 export interface InFlightMessage extends Envelope {

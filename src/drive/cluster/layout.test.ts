@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeRoles } from '../../../conformance/subjects/separate-roles.js';
-import { LAYOUTS } from '../../../conformance/subjects/separate-roles.js';
+import { type NodeRoles, LAYOUTS } from '../../../conformance/subjects/separate-roles.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { Layout } from './layout.js';
 

@@ -1,4 +1,5 @@
 /** Follows the configurations that the nodes of a run report, for the liveness check. */
+
 import { includesQuorum, setOf } from '../../../model/quorum.js';
 import { isSameJson } from '../../base/objects.js';
 import { isDecisionKind } from '../../check/clients/verbatim.js';

@@ -1,4 +1,5 @@
 /** Interprets the error of a node that throws, fails an assertion or exits during a run. */
+
 import type { DriverError } from '../adapter/error.js';
 
 /** The id of the finding, in the place of a rule's id. */

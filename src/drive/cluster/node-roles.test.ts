@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { withoutSearchForHarm } from '../../../conformance/subjects/nodes/test-cluster.js';
-import type { NodeRoles } from '../../../conformance/subjects/separate-roles.js';
-import { LAYOUTS, separateRoles } from '../../../conformance/subjects/separate-roles.js';
+import {
+  type NodeRoles,
+  LAYOUTS,
+  separateRoles,
+} from '../../../conformance/subjects/separate-roles.js';
 import type { Schedule } from '../../schedule/schedule.js';
 import type { HelloAnswer, InitCommand } from '../../trace/wire/wire.js';
 import type { Connection } from '../adapter/connection.js';
@@ -10,8 +13,7 @@ import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { openHosts } from './hosts.js';
 import { Layout } from './layout.js';
 import { describeClusterReport } from './report/report-text.js';
-import type { DriveClusterOptions } from './search/drive.js';
-import { driveClusterModule } from './search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
 
 const SHORT = { schedules: 1, runs: 0, shrinkRuns: 0 };
 const TEXTBOOK = separateRoles({ profile: 'synod', nodeRoles: LAYOUTS.textbook });

@@ -1,14 +1,19 @@
 /** Checks the declaration `nodeRoles`, and what must agree with it. layout.ts says what it means. */
+
 import { plural } from '../../base/base.js';
 import { joinWithAnd } from '../../base/join-with-and.js';
-import type { RunSetup } from '../../schedule/schedule.js';
-import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from '../../schedule/schedule.js';
+import {
+  type RunSetup,
+  MAX_NAMED_NODES,
+  MAX_NODES,
+  idsOf,
+  isNodeName,
+} from '../../schedule/schedule.js';
 import { rolesThatMayLog } from '../../trace/wire/validate.js';
 import type { HelloAnswer, NodeEvent, Role } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { SubjectHello } from '../terms.js';
-import { Terms } from '../terms.js';
+import { type SubjectHello, Terms } from '../terms.js';
 
 type Problem = [declared: string, advice: string];
 

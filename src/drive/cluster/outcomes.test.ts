@@ -10,8 +10,7 @@ import { driveProfileOf } from '../adapter/profiles.js';
 import { Outcomes } from './outcomes.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
-import type { DriveClusterOptions } from './search/drive.js';
-import { driveClusterModule } from './search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
 
 function outcomesOf(profile: string, ...events: NodeEvent[]): NodeEvent[] {
   const outcomes = new Outcomes(driveProfileOf({ profiles: [profile] } as unknown as HelloAnswer));

@@ -2,11 +2,11 @@
  * Reduces what nodes report to their *outcomes*: what they decide, apply and answer. The rules on
  * ballots and votes then have nothing to judge, so a variant of Paxos can pass.
  */
+
 import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { HelloAnswer, NodeEvent, TraceEvent } from '../../trace/wire/wire.js';
-import type { DriveProfile } from '../adapter/profiles.js';
-import { driveProfileOf } from '../adapter/profiles.js';
+import { type DriveProfile, driveProfileOf } from '../adapter/profiles.js';
 import type { SubjectHello } from '../terms.js';
 
 /** What an adapter declares, as far as the test relies on it. */

@@ -2,6 +2,7 @@
  * A node that iterates over a hash table of its peers sends the same messages in varying order.
  * Links are independent, and so are timers, so this is no nondeterminism.
  */
+
 import type { RecordedStep } from '../../schedule/schedule.js';
 
 const sortedBy = <Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] =>

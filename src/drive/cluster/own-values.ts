@@ -3,6 +3,7 @@
  * as its name does in an election, and for those that it contains, as a batch does. Any other, such
  * as a new leader's marker, is no more progress than a no-op.
  */
+
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

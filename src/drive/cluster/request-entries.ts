@@ -1,4 +1,5 @@
 /** Estimates how many client requests whole-log nodes have decided. Their events give only lengths. */
+
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { driveCluster } from '../../library/drive.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
-import { driveCluster } from '../../library/drive.js';
 import { requestIdFor } from './request-ids.js';
 
 type Bug = 'no duplicate table' | 'early reply' | 'false failure';

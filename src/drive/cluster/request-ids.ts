@@ -1,4 +1,5 @@
 /** Names the client requests that the harness sends to the nodes of a replicated log. */
+
 import { shortenWithDigest } from '../../trace/parse/show.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import { isCommandKind } from '../../trace/wire/versions.js';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
-import type { DriveClusterOptions } from './search/drive.js';
-import { driveClusterModule } from './search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
 
 /** Tests a correct node that also declares these kinds complete, but never reports them. */
 function searchDeclaring(kinds: readonly string[], options: DriveClusterOptions = {}) {

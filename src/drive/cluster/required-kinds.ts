@@ -1,4 +1,5 @@
 /** Finds the event kinds that an adapter declares complete and that must occur, but never do. */
+
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DrivenCluster } from './cluster.js';
 

@@ -1,11 +1,12 @@
 /** Nodes that report only what their state machines apply, restore and reply. */
+
 import { describe, expect, test } from 'vitest';
+import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { check, readTraces } from '../../index.js';
 import { describeOutcome } from '../../report/check/summary.js';
 import { sampleOf } from '../../testing/sample.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
-import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { driveClusterModule } from './search/drive.js';
 
 /**

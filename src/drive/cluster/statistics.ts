@@ -1,10 +1,10 @@
 /** What a harness counts over its runs. It is plain data, so that a worker can send it. */
+
 import { increment } from '../../base/counts.js';
 import type { PassedOver } from '../../check/evidence/types.js';
 import { exceptionsIn } from '../../check/precheck/precheck.js';
 import type { DrivenCluster } from './cluster.js';
-import type { ClusterCoverage } from './coverage.js';
-import { NO_COVERAGE, mergeCoverage } from './coverage.js';
+import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from './coverage.js';
 import type { PhaseEnding } from './liveness/ending.js';
 import { showsOutcome } from './outcomes.js';
 

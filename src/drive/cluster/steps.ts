@@ -1,9 +1,14 @@
 /** Lists what the nodes answered in each step of a finished run. */
+
 import type { Finding } from '../../check/rules/finding.js';
-import type { DrivenCluster } from './cluster.js';
 import { kindOfAction } from '../../schedule/actions.js';
-import type { NodeAction, RecordedStep, Schedule } from '../../schedule/schedule.js';
-import { actingNode } from '../../schedule/schedule.js';
+import {
+  type NodeAction,
+  type RecordedStep,
+  type Schedule,
+  actingNode,
+} from '../../schedule/schedule.js';
+import type { DrivenCluster } from './cluster.js';
 
 export interface RunSteps {
   /** What each node did as it started. */

@@ -1,4 +1,5 @@
 /** Replays crashes between a leader's own promise or vote and its request. */
+
 import { describe, expect, test } from 'vitest';
 import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';

@@ -2,8 +2,8 @@
  * Sorts timers into *kinds*, so that what one timer was seen to do can be expected of the next. An
  * id may be new each time, or serve several purposes, so the delay counts too.
  */
-import type { PendingTimer } from './timers.js';
-import { NUMBER_MARK, timerNameOf } from './timers.js';
+
+import { type PendingTimer, NUMBER_MARK, timerNameOf } from './timers.js';
 
 export interface TimerKind {
   /** The ids without their numbers. Empty if they have nothing in common. */

@@ -2,8 +2,9 @@
  * What the timers of an implementation do, as probes/timer-probe.ts has seen it. A timer may fire at any moment,
  * so a wrong role wastes steps, but cannot cause a wrong verdict.
  */
-import { MAX_TICKS_PER_TIMEOUT } from './timers.js';
+
 import type { TimerKind } from './timer-kinds.js';
+import { MAX_TICKS_PER_TIMEOUT } from './timers.js';
 
 /** One timer can have several roles, as does a tick that drives everything. */
 export interface TimerRole {

@@ -1,4 +1,5 @@
 /** The timers that the running nodes of a cluster have set. */
+
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriftingClocks } from './drifting-clocks.js';

@@ -1,13 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { RaftBug } from '../../../conformance/subjects/nodes/raft.js';
-import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
-import type { NodeEvent } from '../../trace/wire/wire.js';
-import { singleRoleProfileOf } from '../adapter/profiles.js';
-import type { Effects, NodeModule } from '../adapter/module/node.js';
-import { recordedScheduleOf } from './report/recorded-schedule.js';
-import type { DriveClusterOptions } from './search/drive.js';
-import { driveClusterModule } from './search/drive.js';
+import { type RaftBug, raftModule } from '../../../conformance/subjects/nodes/raft.js';
 import type { NodeAction } from '../../schedule/schedule.js';
+import type { NodeEvent } from '../../trace/wire/wire.js';
+import type { Effects, NodeModule } from '../adapter/module/node.js';
+import { singleRoleProfileOf } from '../adapter/profiles.js';
+import { recordedScheduleOf } from './report/recorded-schedule.js';
+import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'raft', {

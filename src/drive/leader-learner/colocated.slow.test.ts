@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDesign } from '../../../conformance/subjects/colocated/node.js';
 import {
+  type NodeDesign,
   COLOCATED_BUGS,
   CORRECT_NODE_DESIGNS,
   colocatedNode,
 } from '../../../conformance/subjects/colocated/node.js';
 import { check, readTraces } from '../../index.js';
-import type { DriveCaps, DriveReply, InitCommand } from '../../trace/wire/wire.js';
 import { declaringRunStart } from '../../trace/wire/versions.js';
+import type { DriveCaps, DriveReply, InitCommand } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import type { NodeModule } from '../adapter/module/module.js';
 import { driveRoleModule } from './drive.js';

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
-import type { NodeModule } from '../drive.js';
-import { driveRoleModule } from '../drive.js';
+import { type NodeModule, driveRoleModule } from '../drive.js';
 
 function learnerThatIsSilent(situation: string | undefined, repeatsDecisions = false): NodeModule {
   const usedDisks = new Set<unknown>();

@@ -1,6 +1,6 @@
 /** Silence violates no safety rule, so a pass names the situations in which a learner never decided. */
-import type { SimulatedEnvironment } from './scenario/environment.js';
-import { rivalBallots } from './scenario/environment.js';
+
+import { type SimulatedEnvironment, rivalBallots } from './scenario/environment.js';
 import type { Scenario } from './scenario/scenario.js';
 
 export const SITUATIONS = {

@@ -1,14 +1,18 @@
 /** Runs the leader and learner suites on adapters and modules. */
+
 import type { DriverOptions } from '../adapter/driver.js';
-import { SEARCH_DEFAULTS } from '../defaults.js';
 import type { NodeModule } from '../adapter/module/module.js';
-import type { DriveTarget } from '../adapter/module/setup.js';
-import { createCommandTarget, createModuleTarget, withTarget } from '../adapter/module/setup.js';
+import {
+  type DriveTarget,
+  createCommandTarget,
+  createModuleTarget,
+  withTarget,
+} from '../adapter/module/setup.js';
+import { SEARCH_DEFAULTS } from '../defaults.js';
 import type { RoleReport } from './report/report.js';
 import { runRoleSuite } from './roles.js';
+import { type RoleName, openRoleSubject } from './scenario/subject.js';
 import type { RoleOptions } from './suite-run.js';
-import type { RoleName } from './scenario/subject.js';
-import { openRoleSubject } from './scenario/subject.js';
 
 export interface RoleDriveOptions extends Omit<DriverOptions, 'record'>, Partial<RoleOptions> {
   readonly transcript?: (line: string) => void;

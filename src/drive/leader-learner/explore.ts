@@ -4,24 +4,26 @@
  * implementation. Cluster steps that send it no input do not add depth, so the first violation
  * found has the fewest inputs.
  */
-import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
-import type { CheckResult } from '../../check/types/result.js';
-import type { Finding } from '../../check/rules/finding.js';
+
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { increment } from '../../base/counts.js';
-import type { ScenarioConfig } from './scenario/trace.js';
-import { findScenarioImpact, checkLastStep } from './scenario/check-scenario.js';
-import type { ReportUse } from './scenario/colocated.js';
-import { reportUsesOf } from './scenario/colocated.js';
+import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
+import type { Finding } from '../../check/rules/finding.js';
+import type { CheckResult } from '../../check/types/result.js';
 import { situationsOfDecision } from './decision-coverage.js';
-import type { ImpactLikelihood } from './impact-heuristic.js';
-import { takeSnapshot, snapshotKey, estimateImpact } from './impact-heuristic.js';
-import type { ScenarioRunner } from './scenario/runner.js';
-import type { Scenario, ScenarioStep } from './scenario/scenario.js';
-import { inputsOf, inputsKeyOf } from './scenario/scenario.js';
-import type { RoleInput, RoleOutcome } from './scenario/subject.js';
-import { hasSlotNumber, isSilent } from './scenario/subject.js';
+import {
+  type ImpactLikelihood,
+  takeSnapshot,
+  snapshotKey,
+  estimateImpact,
+} from './impact-heuristic.js';
+import { findScenarioImpact, checkLastStep } from './scenario/check-scenario.js';
+import { type ReportUse, reportUsesOf } from './scenario/colocated.js';
 import type { SimulatedEnvironment } from './scenario/environment.js';
+import type { ScenarioRunner } from './scenario/runner.js';
+import { type Scenario, type ScenarioStep, inputsOf, inputsKeyOf } from './scenario/scenario.js';
+import { type RoleInput, type RoleOutcome, hasSlotNumber, isSilent } from './scenario/subject.js';
+import type { ScenarioConfig } from './scenario/trace.js';
 
 /**
  * The first half of a search step: the state after the simulated cluster has acted, and the input,

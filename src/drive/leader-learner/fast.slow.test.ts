@@ -1,12 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type {
-  FastLeaderOptions,
-  QuorumSizeRule,
+import {
+  type FastLeaderOptions,
+  type QuorumSizeRule,
+  fastLeader,
+  fastLearner,
+  majority,
 } from '../../../conformance/subjects/fast/roles.js';
-import { fastLeader, fastLearner, majority } from '../../../conformance/subjects/fast/roles.js';
-import type { NodeModule } from '../drive.js';
-import { driveRoleModule, loadRoleModule } from '../drive.js';
+import { type NodeModule, driveRoleModule, loadRoleModule } from '../drive.js';
 
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 

@@ -2,17 +2,17 @@
  * A cheap heuristic for whether a rule violation can lead to disagreement. The number of model
  * checker runs is limited, so the most promising violations are checked first.
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
-import type { Ballot, Value, Vote } from '../../../model/types.js';
-import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
-import { chosenVotes } from '../../../model/learner.js';
 import { hasVote } from '../../../model/history.js';
+import { chosenVotes } from '../../../model/learner.js';
+import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
 import { membersOf } from '../../../model/quorum.js';
 import { messageHistoryOf } from '../../../model/synod.js';
+import type { Ballot, Value, Vote } from '../../../model/types.js';
+import { type SimulatedEnvironment, projectEnvironmentOntoSlot } from './scenario/environment.js';
 import type { Scenario } from './scenario/scenario.js';
 import type { ScenarioConfig } from './scenario/trace.js';
-import type { SimulatedEnvironment } from './scenario/environment.js';
-import { projectEnvironmentOntoSlot } from './scenario/environment.js';
 
 /**
  * The state just after the implementation sent a violating output. It holds the simulated cluster,

@@ -2,23 +2,19 @@
  * The state space for testing a learner: the votes of a correct cluster reach it in any order,
  * duplicated, late or never.
  */
+
 import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
-import { unequalValues } from '../acceptor/alternative-namings.js';
 import { memoizeByKey } from '../../base/memoize.js';
+import { unequalValues } from '../acceptor/alternative-namings.js';
 import type { ValueKind } from '../adapter/profiles.js';
-import type { BallotNumbering } from './scenario/ballots.js';
-import { acceptorId } from './scenario/trace.js';
 import type { RoleStateSpace, PreparedMove } from './explore.js';
 import { encodeAcceptorReply } from './leader/state.js';
-import type { AcceptorReply, Scenario } from './scenario/scenario.js';
-import { inputsKeyOf, cachedJson } from './scenario/scenario.js';
-import type { RoleInput } from './scenario/subject.js';
-import type { ValueTable } from './scenario/values.js';
-import { X, Y } from './scenario/values.js';
-import type { EnvironmentUpdate, SimulatedEnvironment } from './scenario/environment.js';
+import type { BallotNumbering } from './scenario/ballots.js';
 import {
+  type EnvironmentUpdate,
+  type SimulatedEnvironment,
   createEnvironment,
   openRivalBallot,
   promisedBy,
@@ -27,6 +23,10 @@ import {
   emptyUpdate,
   voteFor,
 } from './scenario/environment.js';
+import { type AcceptorReply, type Scenario, inputsKeyOf, cachedJson } from './scenario/scenario.js';
+import type { RoleInput } from './scenario/subject.js';
+import { acceptorId } from './scenario/trace.js';
+import { type ValueTable, X, Y } from './scenario/values.js';
 
 export interface LearnerState {
   readonly environment: SimulatedEnvironment;

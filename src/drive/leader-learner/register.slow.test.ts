@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { RegisterLeaderBug } from '../../../conformance/subjects/registers/leader.js';
-import { registerLeader } from '../../../conformance/subjects/registers/leader.js';
-import type { Trace } from '../../index.js';
-import { checkAll, readTraces } from '../../index.js';
-import type { RoleReport } from '../drive.js';
-import { driveRoleModule } from '../drive.js';
+import {
+  type RegisterLeaderBug,
+  registerLeader,
+} from '../../../conformance/subjects/registers/leader.js';
+import { type Trace, checkAll, readTraces } from '../../index.js';
 import type { NodeModule } from '../adapter/module/module.js';
+import { type RoleReport, driveRoleModule } from '../drive.js';
 
 const driveRegisterLeader = (bug: RegisterLeaderBug, length = 2): Promise<RoleReport> =>
   driveRoleModule('leader', registerLeader(bug), bug, { length });

@@ -2,20 +2,20 @@
  * Defines the client requests for testing leaders of a CASPaxos-style register. Also detects
  * leaders that behave like a register although their adapter does not declare one.
  */
-import { adviseDeclaringRegister } from '../undeclared-register.js';
+
 import type { ClientRequest } from '../../trace/client-request.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
-import { ScenarioRunner } from './scenario/runner.js';
-import type { RoleSubject } from './scenario/subject.js';
-import { ValueTable } from './scenario/values.js';
+import { adviseDeclaringRegister } from '../undeclared-register.js';
 import { plainBallot } from './leader/cases.js';
 import { NO_FAULTS } from './leader/moves.js';
 import { CasePlayer } from './leader/player.js';
 import { Patience } from './leader/positions.js';
 import { leaderStateSpace } from './leader/space.js';
-import type { LeaderSetting } from './leader/state.js';
-import { initialLeaderState, placementOf } from './leader/state.js';
+import { type LeaderSetting, initialLeaderState, placementOf } from './leader/state.js';
 import type { RoleReport } from './report/report.js';
+import { ScenarioRunner } from './scenario/runner.js';
+import type { RoleSubject } from './scenario/subject.js';
+import { ValueTable } from './scenario/values.js';
 
 type RequestPair = readonly [first: ClientRequest, later: ClientRequest];
 

@@ -1,17 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { createChecker } from '../../check/checker.js';
-import type { BallotToken, DriveReply } from '../../trace/wire/wire.js';
-import type { NodeModule, RoleReport } from '../drive.js';
-import { driveRoleCommandLine, driveRoleModule } from '../drive.js';
-import type { LocalLeader } from '../adapter/module/module.js';
-import { modelLeader } from '../../../conformance/subjects/model-leader.js';
-import { modelLearner } from '../../../conformance/subjects/model-learner.js';
 import {
   UNSAFE_LEADER_VARIANTS,
   CORRECT_LEADER_VARIANTS,
 } from '../../../conformance/subjects/leader-habits.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../../../conformance/subjects/learner-habits.js';
+import { modelLeader } from '../../../conformance/subjects/model-leader.js';
+import { modelLearner } from '../../../conformance/subjects/model-learner.js';
 import {
   UNSAFE_STATEFUL_LEADERS,
   CORRECT_STATEFUL_LEADERS,
@@ -21,6 +16,15 @@ import {
   mutantLeader,
   mutantLearner,
 } from '../../../conformance/subjects/roles.js';
+import { createChecker } from '../../check/checker.js';
+import type { BallotToken, DriveReply } from '../../trace/wire/wire.js';
+import type { LocalLeader } from '../adapter/module/module.js';
+import {
+  type NodeModule,
+  type RoleReport,
+  driveRoleCommandLine,
+  driveRoleModule,
+} from '../drive.js';
 
 const driveLeader = (module: NodeModule, length?: number): Promise<RoleReport> =>
   driveRoleModule('leader', module, 'leader', length === undefined ? {} : { length });

@@ -7,18 +7,16 @@
  * the test vectors' generator. suite-run.ts collects the results, and compose-report.ts turns them
  * into a report.
  */
+
 import { DriverError } from '../adapter/error.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { decideVerdict } from '../verdict.js';
-import type { RoleSubject } from './scenario/subject.js';
-import { ValueTable } from './scenario/values.js';
-import { composeRoleReport } from './report/compose-report.js';
 import { SITUATIONS } from './decision-coverage.js';
 import { takeMove } from './explore.js';
 import type { LeaderSetting } from './leader/state.js';
 import { LeaderSuite, maxFaultsOf } from './leader/suite.js';
-import type { LearnerSetting } from './learner-space.js';
 import {
+  type LearnerSetting,
   fastSettings,
   learnerStateSpace,
   learnerSettings,
@@ -26,9 +24,11 @@ import {
   slotSettings,
 } from './learner-space.js';
 import { findSupportedRequests, withRegisterAdvice } from './register.js';
+import { composeRoleReport } from './report/compose-report.js';
 import type { RoleReport } from './report/report.js';
-import type { RoleOptions } from './suite-run.js';
-import { SuiteRun } from './suite-run.js';
+import type { RoleSubject } from './scenario/subject.js';
+import { ValueTable } from './scenario/values.js';
+import { type RoleOptions, SuiteRun } from './suite-run.js';
 
 /** Runs the suite. Throws DriverError if the adapter fails. Does not close the connection. */
 export async function runRoleSuite(

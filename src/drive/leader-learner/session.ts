@@ -1,4 +1,5 @@
 /** The results that a leader or learner suite collects before the verdict is computed. */
+
 import type { DriveProfile } from '../adapter/profiles.js';
 import type { RoleFindings } from './explore.js';
 import type { RoleReport } from './report/report.js';

@@ -3,10 +3,9 @@ import { logLeader } from '../../../conformance/subjects/logs/leader.js';
 import { logLearner } from '../../../conformance/subjects/logs/learner.js';
 import { LOG_SUBJECTS } from '../../../conformance/subjects/logs/logs.js';
 import { createChecker } from '../../check/checker.js';
-import type { DriveAnnouncement } from '../../trace/wire/wire.js';
-import type { NodeModule, RoleReport } from '../drive.js';
-import { driveRoleModule } from '../drive.js';
 import { expectWholeRunTrace } from '../../testing/trace-schema.js';
+import type { DriveAnnouncement } from '../../trace/wire/wire.js';
+import { type NodeModule, type RoleReport, driveRoleModule } from '../drive.js';
 
 const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
   LOG_SUBJECTS[role]

@@ -1,13 +1,13 @@
 /** One run of the leader or learner suite: its runners, its searches and its results. */
+
 import { DriverError } from '../adapter/error.js';
+import { type RoleStateSpace, RoleFindings, exploreAll } from './explore.js';
+import { placementOf } from './leader/state.js';
+import type { RoleReport } from './report/report.js';
 import { ScenarioRunner } from './scenario/runner.js';
 import { inputsOf } from './scenario/scenario.js';
 import type { RoleSubject } from './scenario/subject.js';
 import type { ScenarioConfig } from './scenario/trace.js';
-import type { RoleStateSpace } from './explore.js';
-import { RoleFindings, exploreAll } from './explore.js';
-import { placementOf } from './leader/state.js';
-import type { RoleReport } from './report/report.js';
 import type { SituationResult } from './session.js';
 
 export interface RoleOptions {

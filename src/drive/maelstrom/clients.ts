@@ -3,11 +3,11 @@
  * at most. A new client joins whenever a node's clients are all waiting, so an unreachable node
  * takes no load away from the others.
  */
+
 import type { RandomChoices } from '../../base/random-choices.js';
 import type { Key } from './keys.js';
 import type { Message, Network } from './network/types.js';
-import type { Completion, Counts } from './replies.js';
-import { interpretReply, newCounts } from './replies.js';
+import { type Completion, type Counts, interpretReply, newCounts } from './replies.js';
 import type { Run } from './run.js';
 import type { MaelstromOperation } from './types.js';
 

@@ -2,8 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { driveMaelstrom } from './drive.js';
-import type { MaelstromReport } from './report/report.js';
-import { composeMaelstromReport } from './report/report.js';
+import { type MaelstromReport, composeMaelstromReport } from './report/report.js';
 import type { MaelstromOptions } from './types.js';
 
 const out = temporaryFolder();

@@ -3,6 +3,7 @@
  * rounds (round.ts), each with a fresh cluster, its clients (workload.ts) and its faults
  * (nemesis.ts). history.ts checks the clients' operations while the run continues.
  */
+
 import { DriverError } from '../adapter/error.js';
 import { FaultPlan } from './fault-plan.js';
 import { composeResult } from './result.js';

@@ -1,4 +1,5 @@
 /** The seeded order of a run's faults, and the time that each may take. */
+
 import { RandomChoices } from '../../base/random-choices.js';
 import type { MaelstromFaultKind } from './types.js';
 

@@ -2,14 +2,13 @@
  * What each kind of fault does. A fault that removes the leader lasts until the other nodes serve
  * writes again, so it suits any election timeout, and fast nodes get more faults.
  */
+
 import { increment } from '../../base/counts.js';
 import type { RandomChoices } from '../../base/random-choices.js';
-import type { LinkRule, Links } from './links.js';
-import { cutAround } from './links.js';
+import { type LinkRule, type Links, cutAround } from './links.js';
 import type { Network } from './network/types.js';
 import type { MaelstromFaultKind } from './types.js';
-import type { Workload } from './workload.js';
-import { NO_FOCUS } from './workload.js';
+import { type Workload, NO_FOCUS } from './workload.js';
 
 /** What a fault can see and do. Afterwards, the round heals the links and frees held messages. */
 export interface FaultContext {

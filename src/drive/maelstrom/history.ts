@@ -2,6 +2,7 @@
  * Records the clients' operations, streams them to a Jepsen history file, and checks each key for
  * linearizability while the run continues. Only the keys in use stay in memory.
  */
+
 import { appendFileSync, writeFileSync } from 'node:fs';
 import type { Limits } from '../../check/evidence/limits.js';
 import { checkLinearizability } from '../../check/linearizability/linearizability.js';

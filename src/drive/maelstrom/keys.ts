@@ -2,6 +2,7 @@
  * Chooses the keys of one round. A few hot keys provoke conflicts and stale reads. Many cold keys
  * are seldom overwritten, so a lost write stays visible until somebody reads the key.
  */
+
 import type { RandomChoices } from '../../base/random-choices.js';
 
 const HOT_KEY_COUNT = 2;

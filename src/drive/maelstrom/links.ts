@@ -2,6 +2,7 @@
  * The state of the links between nodes, and a guess at the leader. Both use only who sends to whom,
  * never a message's contents, so they suit any protocol.
  */
+
 import type { LinkDecision, Message } from './network/types.js';
 
 export type LinkRule = (from: string, to: string) => LinkDecision | readonly LinkDecision[];

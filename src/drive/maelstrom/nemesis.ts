@@ -1,16 +1,15 @@
 /** Injects one round's faults, one at a time, and lets the cluster recover after each. */
+
 import type { Clients } from './clients.js';
 import type { FaultPlan, PlannedFault } from './fault-plan.js';
 import { FAULTS } from './faults.js';
 import type { Keys } from './keys.js';
-import type { Links } from './links.js';
-import { HEALTHY } from './links.js';
+import { type Links, HEALTHY } from './links.js';
 import type { Network } from './network/types.js';
 import { newCounts } from './replies.js';
 import type { Run } from './run.js';
 import type { MaelstromFault } from './types.js';
-import type { Workload } from './workload.js';
-import { NO_FOCUS } from './workload.js';
+import { type Workload, NO_FOCUS } from './workload.js';
 
 /** A cluster that serves no write for this long after its start gets no faults. */
 const MAX_WARM_UP_MS = 15_000;

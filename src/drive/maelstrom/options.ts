@@ -1,4 +1,5 @@
 /** Validates the options of a Maelstrom test and fills in their defaults. */
+
 import { hasProcessGroups } from '../adapter/process-group.js';
 import type { MaelstromFaultKind, MaelstromOptions } from './types.js';
 

@@ -1,4 +1,5 @@
 /** Interprets a node's reply to a `lin-kv` request, following Maelstrom's doc/protocol.md. */
+
 import type { MessageBody } from './network/types.js';
 import type { MaelstromOperation, OperationCounts } from './types.js';
 

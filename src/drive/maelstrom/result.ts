@@ -1,4 +1,5 @@
 /** Collects the results of a finished run, with the gaps in its evidence. */
+
 import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { Run } from './run.js';
 import type { MaelstromResult, MaelstromViolation } from './types.js';

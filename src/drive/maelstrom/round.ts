@@ -1,4 +1,5 @@
 /** One round: starts a fresh cluster, runs clients and faults on it, and checks it meanwhile. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,8 +8,7 @@ import { Clients } from './clients.js';
 import type { FaultPlan } from './fault-plan.js';
 import { Keys } from './keys.js';
 import { HEALTHY, Links } from './links.js';
-import type { RoundEnding } from './nemesis.js';
-import { Nemesis } from './nemesis.js';
+import { type RoundEnding, Nemesis } from './nemesis.js';
 import { createNetwork } from './network/network.js';
 import type { Network } from './network/types.js';
 import { composeResult } from './result.js';

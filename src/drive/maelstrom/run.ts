@@ -1,11 +1,11 @@
 /** The state that all rounds of a Maelstrom test share. */
+
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { History } from './history.js';
 import { MessageLog } from './network/message-log.js';
-import type { MaelstromSettings } from './options.js';
-import { resolveOptions } from './options.js';
+import { type MaelstromSettings, resolveOptions } from './options.js';
 import { newCounts } from './replies.js';
 import type { StderrTraceSummary } from './stderr-trace.js';
 import type {

@@ -1,13 +1,13 @@
 /** Collects the paxos-trace lines among one node's stderr, and turns them into per-node traces. */
-import { quoteUnsafeNumbers, quoteWideBallots } from '../../trace/wire/wide-numbers.js';
+
 import { TraceLineExtractor } from '../../trace/files/trace-line-extractor.js';
 import { TraceError } from '../../trace/parse/errors.js';
-import type { JsonObject } from '../../trace/parse/parse.js';
-import { parseLine } from '../../trace/parse/parse.js';
+import { type JsonObject, parseLine } from '../../trace/parse/parse.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { isExtensionKind, isUnknownKind, rejectMisspelledKind } from '../../trace/wire/kinds.js';
 import { TRACE_FORMAT, validateEvent, validateHeader } from '../../trace/wire/validate.js';
 import { canonicalJson } from '../../trace/wire/values.js';
+import { quoteUnsafeNumbers, quoteWideBallots } from '../../trace/wire/wide-numbers.js';
 
 export interface StderrRecord {
   readonly file: string;

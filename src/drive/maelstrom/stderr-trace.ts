@@ -1,19 +1,22 @@
 /** Checks the paxos-trace events that Maelstrom nodes write to stderr against the Paxos rules. */
-import type { Verdict } from '../../../model/rules/rules.js';
-import { VERDICTS } from '../../../model/rules/rules.js';
+
+import { type Verdict, VERDICTS } from '../../../model/rules/rules.js';
 import { groupBy } from '../../../model/util/lists.js';
 import { LimitError } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
-import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs, toNodeLogs } from '../../check/pipeline.js';
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkNodeLogs,
+  toNodeLogs,
+} from '../../check/pipeline.js';
 import { createImpactBudget } from '../../check/types/result.js';
 import { describeCheck } from '../../report/check/check-report.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { positionInTrace } from '../../trace/trace.js';
 import { LATEST_VERSION, TRACE_FORMAT } from '../../trace/wire/validate.js';
-import type { StderrEvent, StderrRecord } from './stderr-events.js';
-import { StderrEvents, toNodeTrace } from './stderr-events.js';
+import { type StderrEvent, type StderrRecord, StderrEvents, toNodeTrace } from './stderr-events.js';
 
 export interface StderrTraceViolation {
   /** `inconclusive` means that a rule is definitely violated, but the impact is unknown. */

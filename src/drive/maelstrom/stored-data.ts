@@ -3,10 +3,10 @@
  * nodes would then return values that no client wrote, or combine the votes of different clusters.
  * Each cluster is therefore given a marker, and the next cluster is asked for it.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessageBody, Network } from './network/types.js';
-import type { Completion } from './replies.js';
-import { interpretReply } from './replies.js';
+import { type Completion, interpretReply } from './replies.js';
 
 /** The workload counts its keys and values upwards from 0, and never reaches these. */
 const MARKER = { key: 999_999_999, value: 738_204_951 } as const;

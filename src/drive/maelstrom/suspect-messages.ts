@@ -2,6 +2,7 @@
  * Picks the messages that most often explain a violation: late ones, and phase 1 replies. Message
  * formats are the node's own, so this is a guess from common names. It never affects a verdict.
  */
+
 import type { LoggedMessage } from './network/types.js';
 import type { MaelstromViolation } from './types.js';
 

@@ -2,6 +2,7 @@
  * The options and the result of a test of Maelstrom nodes. The result is plain JSON. A time named
  * `...Ms` counts milliseconds from the start of the whole run, unless it is a duration.
  */
+
 import type { Limits } from '../../check/evidence/limits.js';
 import type { StderrTraceSummary } from './stderr-trace.js';
 

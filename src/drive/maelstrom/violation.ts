@@ -1,4 +1,5 @@
 /** Adds the faults and the messages of its time to a linearizability violation. */
+
 import type { KeyViolation } from './history.js';
 import type { MessageLog } from './network/message-log.js';
 import type { LoggedMessage } from './network/types.js';

@@ -1,4 +1,5 @@
 /** Decides which request to send next, and when. Faults steer the choice through `focus`. */
+
 import type { RandomChoices } from '../../base/random-choices.js';
 import type { Clients } from './clients.js';
 import type { Key, Keys } from './keys.js';

@@ -1,4 +1,5 @@
 /** The explicit state graph that ../paxos/state-graph.ts and graph.ts build, for export. */
+
 import { count, LimitError } from '../../base/base.js';
 import type { SearchLimits, StopReason } from '../search-limits.js';
 import type { Heap } from './memory.js';

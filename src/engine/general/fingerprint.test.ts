@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ExactFingerprinter, HashFingerprinter } from './fingerprint.js';
-import type { Fingerprinter } from './fingerprint.js';
+import { ExactFingerprinter, HashFingerprinter, type Fingerprinter } from './fingerprint.js';
 import { canonicalText } from './plain-data.js';
 
 /** Few distinct leaves and keys, so that equal and nearly equal values are common. */

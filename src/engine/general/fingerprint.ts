@@ -5,6 +5,7 @@
  * With `keepsKeyOrder`, equal objects must also list the same keys in the same order. That includes
  * the key of an `undefined` field, because it keeps its position when a later step assigns to it.
  */
+
 import { canonicalText, isPlainObject, orderedText } from './plain-data.js';
 
 export interface Fingerprinter {

@@ -1,12 +1,18 @@
 /** Builds the explicit state graph of any protocol, for drawing and for export. */
+
 import type { Protocol } from '../../../model/protocol.js';
-import type { Graph, GraphEdge, GraphLimits } from './explicit-graph.js';
-import { graphTooLarge, graphUnfinished, MAX_GRAPH_STATES } from './explicit-graph.js';
+import {
+  type Graph,
+  type GraphEdge,
+  type GraphLimits,
+  graphTooLarge,
+  graphUnfinished,
+  MAX_GRAPH_STATES,
+} from './explicit-graph.js';
 import { evaluate, stepTo } from './properties.js';
 import { GeneralSearch } from './search.js';
 import { StateFrontier } from './state-frontier.js';
-import type { IdentityOptions } from './state-identity.js';
-import { stateIdentityFor } from './state-identity.js';
+import { type IdentityOptions, stateIdentityFor } from './state-identity.js';
 import type { ProtocolOptions } from './types.js';
 
 /** Records the states and steps that the search visits. */

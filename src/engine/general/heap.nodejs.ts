@@ -1,6 +1,10 @@
 import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import type { HeapSpaceInfo } from 'node:v8';
+import {
+  getHeapSpaceStatistics,
+  getHeapStatistics,
+  setFlagsFromString,
+  type HeapSpaceInfo,
+} from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Heap } from './memory.js';
 

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
-import { runToCompletion } from '../search-limits.js';
-import { exploreProtocol } from './protocol.js';
 import { exploreNaively } from '../reference-explorer.js';
+import { runToCompletion } from '../search-limits.js';
 import { compareKeyOrders } from './key-order-sample.js';
 import { canonicalText } from './plain-data.js';
+import { exploreProtocol } from './protocol.js';
 
 type Votes = Readonly<Record<string, number>>;
 

@@ -4,9 +4,9 @@
  * set of successors, up to key order, and the same values of all properties.
  * key-order-sample.test.ts compares the result with a naive search.
  */
+
 import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
-import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow, randomNumbers } from '../../base/random.js';
+import { type RandomNumbers, randomBelow, randomNumbers } from '../../base/random.js';
 import { HashFingerprinter, hashOfPair } from './fingerprint.js';
 import { Pacer } from './pacer.js';
 import { evaluate, stepsFrom, stepTo } from './properties.js';

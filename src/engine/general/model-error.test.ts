@@ -1,4 +1,5 @@
 /** Models that would pass only because the search cannot see a part of them must be refused. */
+
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import { exploreProtocol } from './protocol.js';

@@ -1,4 +1,5 @@
 /** Defines plain data, the values that a state may contain, and when two states are equal. */
+
 import { isObjectLiteral } from '../../../model/nodes/text.js';
 import { ModelError } from './model-error.js';
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../search-limits.js';
-import { exploreProtocol } from './protocol.js';
 import { buildProtocolGraph } from './graph.js';
 import { toBoolean } from './properties.js';
+import { exploreProtocol } from './protocol.js';
 import { walkProtocol } from './random/random-walk.js';
 
 const circular: unknown[] = [];

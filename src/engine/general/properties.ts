@@ -1,11 +1,11 @@
 /** Evaluates a protocol's properties, and turns the runs that decide them into results. */
+
 import { displayOf } from '../../../model/nodes/text.js';
 import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
-import { RecoveryQueue } from './recovery-queue.js';
-import type { Unresolved } from './recovery-queue.js';
+import { RecoveryQueue, type Unresolved } from './recovery-queue.js';
 import type { ProtocolPropertyResult, ProtocolRun } from './types.js';
 
 /** Evaluates a step invariant on `step` from `source`, and any other property on `step.next`. */

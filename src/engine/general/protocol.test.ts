@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { Protocol } from '../../../model/protocol.js';
+import { majorities } from '../../../model/quorum.js';
 import { consensusProtocol } from '../../../model/refinement/consensus.js';
 import { votingProtocol } from '../../../model/refinement/voting.js';
-import { majorities } from '../../../model/quorum.js';
-import type { Protocol } from '../../../model/protocol.js';
 import { exploreProtocol } from './protocol.js';
 
 /** The state of a toy protocol in which each node answers yes or no exactly once. */

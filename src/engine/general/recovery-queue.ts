@@ -2,6 +2,7 @@
  * Holds the states whose recovery is undecided after one slice of work. The main search waits for
  * them in its ordinary loop, so its limits and signals apply during a long recovery too.
  */
+
 import type { Outage, Recovery } from './frontier.js';
 
 const RESUME_MS = 10;

@@ -1,14 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
 import { withProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
+import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
 import { sampleOf } from '../../testing/sample.js';
-import { runToCompletion } from '../search-limits.js';
-import { exploreProtocol } from './protocol.js';
-import type { ProtocolSearchResult } from './protocol.js';
 import { exploreNaively } from '../reference-explorer.js';
+import { runToCompletion } from '../search-limits.js';
 import { interleavedHelpers } from '../testing/interleaved-helpers.js';
 import { buildProtocolGraph } from './graph.js';
+import { exploreProtocol, type ProtocolSearchResult } from './protocol.js';
 import { walkProtocol } from './random/random-walk.js';
 
 interface Counters {

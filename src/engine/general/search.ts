@@ -3,21 +3,29 @@
  * threads on the same level, so the first run that decides a property is a shortest one.
  * search.test.ts compares it with reference-explorer.ts on random protocols.
  */
+
 import type { Protocol } from '../../../model/protocol.js';
 import type { Progress, SearchLimits, StopReason } from '../search-limits.js';
 import { sumCoverage } from './coverage/coverage.js';
+import type { FieldOptions } from './fields/field-watch.js';
+import { missingFieldsOf } from './fields/missing-fields.js';
 import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
 import { compareKeyOrders } from './key-order-sample.js';
 import { runUntil } from './pacer.js';
 import { planHandovers } from './shares/balance.js';
-import type { ShareOptions } from './shares/search-share.js';
-import { SearchShare } from './shares/search-share.js';
+import { type ShareOptions, SearchShare } from './shares/search-share.js';
 import type { StepPaths } from './shares/search-tree.js';
-import type { SearchHelpers, ShareReport, ShareSummary, ShareTask } from './shares/tasks.js';
-import { NeedsOneThread, PAUSE, RUN, STOP } from './shares/tasks.js';
+import {
+  type SearchHelpers,
+  type ShareReport,
+  type ShareSummary,
+  type ShareTask,
+  NeedsOneThread,
+  PAUSE,
+  RUN,
+  STOP,
+} from './shares/tasks.js';
 import type { ProtocolSearchResult } from './types.js';
-import type { FieldOptions } from './fields/field-watch.js';
-import { missingFieldsOf } from './fields/missing-fields.js';
 
 export interface GeneralSearchOptions extends SearchLimits, ShareOptions, FieldOptions {
   readonly helpers?: SearchHelpers | undefined;

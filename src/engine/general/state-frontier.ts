@@ -1,17 +1,17 @@
 /** The frontier for any `Protocol`: it queues the states themselves and calls `next` on each. */
+
 import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
 import type { Coverage } from './coverage/coverage.js';
-import type { StepCounter } from './coverage/step-counter.js';
-import { stepCounterFor } from './coverage/step-counter.js';
+import { type StepCounter, stepCounterFor } from './coverage/step-counter.js';
+import type { FieldOptions } from './fields/field-watch.js';
+import type { FieldUse } from './fields/missing-fields.js';
+import { StateFields } from './fields/state-fields.js';
 import type { Fingerprinter } from './fingerprint.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
 import { canonicalText, quoteState } from './plain-data.js';
 import { evaluate, notDeterministic, stepsFrom, stepTo } from './properties.js';
 import type { SymmetryReduction } from './symmetry.js';
-import type { FieldOptions } from './fields/field-watch.js';
-import type { FieldUse } from './fields/missing-fields.js';
-import { StateFields } from './fields/state-fields.js';
 
 /** Holds queued states, each with the fingerprint that it had when it was queued. */
 interface Batch<S> {

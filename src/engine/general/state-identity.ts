@@ -1,11 +1,11 @@
 /** Chooses the fingerprints and the symmetry reduction that the options ask for. */
-import type { Protocol } from '../../../model/protocol.js';
+
 import { hasProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
-import type { Fingerprinter } from './fingerprint.js';
-import { ExactFingerprinter, HashFingerprinter } from './fingerprint.js';
+import type { Protocol } from '../../../model/protocol.js';
+import type { FieldOptions } from './fields/field-watch.js';
+import { type Fingerprinter, ExactFingerprinter, HashFingerprinter } from './fingerprint.js';
 import { SymmetryReduction } from './symmetry.js';
 import type { ProtocolOptions } from './types.js';
-import type { FieldOptions } from './fields/field-watch.js';
 
 /** The number of classes that are verified even if the user asks to assume the symmetry. */
 const SAMPLED_CLASSES = 200;

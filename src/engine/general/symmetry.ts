@@ -3,8 +3,8 @@
  * `exchanges` lead to. The search expands one state of each class, which is sound if all states of a
  * class satisfy the same properties and have steps to the same classes.
  */
-import { pairBehind } from '../../../model/nodes/exchanges.js';
-import type { NodePair } from '../../../model/nodes/exchanges.js';
+
+import { pairBehind, type NodePair } from '../../../model/nodes/exchanges.js';
 import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import { count } from '../../base/base.js';
 import { ClassCache } from './class-cache.js';

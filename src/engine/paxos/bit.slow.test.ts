@@ -8,8 +8,8 @@ import {
 } from '../../../model/mutants/register-mutants.js';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Synod } from '../../../model/synod.js';
-import { explore } from './engine.js';
 import { explore as exploreReference } from '../reference-explorer.js';
+import { explore } from './engine.js';
 
 const acceptorMutants = REGISTER_MUTANTS.filter(({ machine }) => machine !== undefined);
 

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
-import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { referenceLeader } from '../../../model/leader.js';
-import type { Learner } from '../../../model/learner.js';
-import { distinct, referenceLearner } from '../../../model/learner.js';
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../model/acceptor.js';
+import { type Leader, type ProposalContext, referenceLeader } from '../../../model/leader.js';
+import { type Learner, distinct, referenceLearner } from '../../../model/learner.js';
 import { log, logAcceptor } from '../../../model/log.js';
 import { propertiesOf, propertyNamed } from '../../../model/properties/invariants.js';
 import type {
@@ -13,13 +14,12 @@ import type {
   StepInvariant,
 } from '../../../model/properties/properties.js';
 import { majorities } from '../../../model/quorum.js';
-import type { Synod } from '../../../model/synod.js';
-import { messageHistoryOf, synod } from '../../../model/synod.js';
-import type { ExploreOptions } from './engine.js';
+import { type Synod, messageHistoryOf, synod } from '../../../model/synod.js';
+import { explore as exploreReference } from '../reference-explorer.js';
+import { walk } from '../testing/walk.js';
 import { SYMMETRIC_LEARNERS, exploreCustomCluster } from './custom-cluster.js';
 import { createSymmetryCheck } from './custom/property-symmetry.js';
-import { walk } from '../testing/walk.js';
-import { explore as exploreReference } from '../reference-explorer.js';
+import type { ExploreOptions } from './engine.js';
 
 const description = { formula: '', sentence: '', source: '', because: () => '' };
 const stateInvariant = (holds: StateInvariant['holds'], name = 'Mine'): StateInvariant => ({

@@ -3,30 +3,33 @@
  * built-in models, such as pure acceptors and symmetric learners. This file establishes each fact
  * for the given objects, or turns off the optimisation that needs it.
  */
-import type { AcceptorMachine } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../model/acceptor.js';
 import { referenceLeader } from '../../../model/leader.js';
-import type { Learner } from '../../../model/learner.js';
-import { referenceLearner } from '../../../model/learner.js';
+import { type Learner, referenceLearner } from '../../../model/learner.js';
 import { logAcceptor } from '../../../model/log.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { PROPERTIES, propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import { registerLearner } from '../../../model/register.js';
-import type { Cluster, Synod, Transition } from '../../../model/synod.js';
-import { initialCluster } from '../../../model/synod.js';
+import { type Cluster, type Synod, type Transition, initialCluster } from '../../../model/synod.js';
 import { memoizeByKey } from '../../base/memoize.js';
-import type { StrategyOutcome } from './bfs/search.js';
-import { runToCompletion } from '../search-limits.js';
-import { countStates } from './count/count.js';
-import type { Run } from './counterexample/run.js';
-import { replayActions } from './counterexample/run.js';
-import { copyPlainData, toCheckedAcceptor } from './custom/checked-acceptor.js';
-import { AsymmetricPropertyError, createSymmetryCheck } from './custom/property-symmetry.js';
-import type { ExplorationPlan, ExploreOptions, Exploration } from './engine.js';
-import { buildExploration, planExploration, runStrategies } from './engine.js';
 import { ModelError } from '../general/model-error.js';
 import { toBoolean } from '../general/properties.js';
+import { runToCompletion } from '../search-limits.js';
+import type { StrategyOutcome } from './bfs/search.js';
+import { countStates } from './count/count.js';
+import { type Run, replayActions } from './counterexample/run.js';
+import { copyPlainData, toCheckedAcceptor } from './custom/checked-acceptor.js';
+import { AsymmetricPropertyError, createSymmetryCheck } from './custom/property-symmetry.js';
+import {
+  type ExplorationPlan,
+  type ExploreOptions,
+  type Exploration,
+  buildExploration,
+  planExploration,
+  runStrategies,
+} from './engine.js';
 import type { FlaggedProtocol } from './invariants/invariants.js';
 import { exploreWithSymmetryCheck } from './space/leader-acceptor-symmetry.js';
 

@@ -2,6 +2,7 @@
  * Runs random variants of Paxos through every strategy of the packed engine, and compares the
  * results with a naive search. PAXCHECK_SEED=random tries new variants.
  */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { referenceLeader } from '../../../model/leader.js';
@@ -10,20 +11,25 @@ import type { Property } from '../../../model/properties/properties.js';
 import { flexible, majorities } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import { explore } from '../../library/explore.js';
-import type { Exploration, ExploreOptions } from './engine.js';
-import type { ModelConfig } from './model-config.js';
-import { buildProtocol, mutantsOf } from './model-config.js';
-import type { Symmetry } from './space/symmetry.js';
-import type { CustomProperty } from '../testing/custom-properties.js';
-import { buildProperty, customPropertiesWithin } from '../testing/custom-properties.js';
-import type { Question } from '../testing/mismatches.js';
-import { findMismatches } from '../testing/mismatches.js';
-import type { NaiveResult } from '../testing/naive-search.js';
-import { searchNaively } from '../testing/naive-search.js';
+import {
+  type CustomProperty,
+  buildProperty,
+  customPropertiesWithin,
+} from '../testing/custom-properties.js';
+import { type Question, findMismatches } from '../testing/mismatches.js';
+import { type NaiveResult, searchNaively } from '../testing/naive-search.js';
 import { STRATEGY_NAMES, exploreWithEachStrategy } from '../testing/strategies.js';
-import type { Bounds, Variant } from '../testing/variants.js';
-import { buildVariant, quorumsOf, variantsWithin } from '../testing/variants.js';
+import {
+  type Bounds,
+  type Variant,
+  buildVariant,
+  quorumsOf,
+  variantsWithin,
+} from '../testing/variants.js';
 import { exploreConfig } from '../threads/threads.nodejs.js';
+import type { Exploration, ExploreOptions } from './engine.js';
+import { type ModelConfig, buildProtocol, mutantsOf } from './model-config.js';
+import type { Symmetry } from './space/symmetry.js';
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const RUNS = IS_SLOW

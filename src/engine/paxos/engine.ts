@@ -16,57 +16,58 @@
  * walk/ and state-graph.ts use the same tables. threads/ runs the strategies on worker
  * threads, and liveness/ is a separate checker for runs that never decide.
  */
+
+import { namesOf } from '../../../model/names.js';
+import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
 import type {
   Property,
   StateInvariant,
   StepInvariant,
 } from '../../../model/properties/properties.js';
-import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
-import { namesOf } from '../../../model/names.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Verdict } from '../../../model/rules/rules.js';
+import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
-import type {
-  ActionCounts,
-  StrategyOutcome,
-  PartialSweep,
-  SearchGoal,
-  SearchOptions,
-  SearchResult,
-} from './bfs/search.js';
-import type {
-  StopReason,
-  Progress,
-  SearchLimits,
-  SetupLimits,
-  TaskListener,
+import {
+  type StopReason,
+  type Progress,
+  type SearchLimits,
+  type SetupLimits,
+  type TaskListener,
+  runToCompletion,
+  setUpWithin,
 } from '../search-limits.js';
-import { Search, noActions, sumArrays, isOutOfMemory } from './bfs/search.js';
-import { runToCompletion, setUpWithin } from '../search-limits.js';
-import { planSweepLayout } from './sweep/sweep-layout.js';
-import type { SweepLayout } from './sweep/sweep-layout.js';
-import { Sweep } from './sweep/sweep.js';
-import type { Run } from './counterexample/run.js';
-import { replayActions, buildCounterexample } from './counterexample/run.js';
-import type { AppliedReductions } from './space/reduce.js';
-import { IRREDUCIBLE_PROPERTIES } from './space/reduce.js';
+import type { LevelFilter } from './bfs/level-queue.js';
+import {
+  type ActionCounts,
+  type StrategyOutcome,
+  type PartialSweep,
+  type SearchGoal,
+  type SearchOptions,
+  type SearchResult,
+  Search,
+  noActions,
+  sumArrays,
+  isOutOfMemory,
+} from './bfs/search.js';
+import { reorderForReading } from './counterexample/reorder.js';
+import { type Run, replayActions, buildCounterexample } from './counterexample/run.js';
+import { shortenCounterexample } from './counterexample/shorten.js';
+import {
+  findViolatingTransition,
+  isCustomStepInvariant,
+  toCheckedForm,
+} from './invariants/outgoing-steps.js';
 import {
   adaptToProtocol,
   propertiesToCheck,
   soundSymmetryFor,
   withBuiltInProperties,
 } from './invariants/selection.js';
-import {
-  findViolatingTransition,
-  isCustomStepInvariant,
-  toCheckedForm,
-} from './invariants/outgoing-steps.js';
-import { buildStateSpace } from './space/space.js';
-import type { StateSpace } from './space/space.js';
+import { type AppliedReductions, IRREDUCIBLE_PROPERTIES } from './space/reduce.js';
+import { buildStateSpace, type StateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
-import { reorderForReading } from './counterexample/reorder.js';
-import { shortenCounterexample } from './counterexample/shorten.js';
-import type { LevelFilter } from './bfs/level-queue.js';
+import { planSweepLayout, type SweepLayout } from './sweep/sweep-layout.js';
+import { Sweep } from './sweep/sweep.js';
 
 export interface ExploreOptions extends SearchLimits {
   /**

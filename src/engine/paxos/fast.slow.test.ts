@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../model/acceptor.js';
 import { fastPaxos } from '../../../model/fast.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { chosenValues, distinct } from '../../../model/learner.js';
@@ -12,11 +15,10 @@ import {
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { StateInvariant } from '../../../model/properties/properties.js';
 import { majorities, membersOf, setsOfSize } from '../../../model/quorum.js';
-import type { Synod } from '../../../model/synod.js';
-import { messageHistoryOf } from '../../../model/synod.js';
-import { explore } from './engine.js';
-import { walk } from '../testing/walk.js';
+import { type Synod, messageHistoryOf } from '../../../model/synod.js';
 import { explore as exploreReference } from '../reference-explorer.js';
+import { walk } from '../testing/walk.js';
+import { explore } from './engine.js';
 
 const counterexampleLengths = (protocol: Synod): Map<string, number> =>
   new Map(

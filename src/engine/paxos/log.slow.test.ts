@@ -3,14 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { log } from '../../../model/log.js';
 import { LOG_MUTANTS, logWith } from '../../../model/mutants/log-mutants.js';
 import { PROPERTIES, propertiesOf } from '../../../model/properties/invariants.js';
-import type { Synod } from '../../../model/synod.js';
-import { initialCluster, successors } from '../../../model/synod.js';
+import { type Synod, initialCluster, successors } from '../../../model/synod.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 import { check, readTraces, traceOfRun, writeTrace } from '../../index.js';
 import type { RunLike } from '../../trace/from-run.js';
-import { explore } from './engine.js';
-import { walk } from '../testing/walk.js';
 import { explore as exploreReference } from '../reference-explorer.js';
+import { walk } from '../testing/walk.js';
+import { explore } from './engine.js';
 
 const findMutant = (id: string) => LOG_MUTANTS.find((candidate) => candidate.id === id)!;
 const counterexampleLengths = (protocol: Synod): Map<string, number> =>

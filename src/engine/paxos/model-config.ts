@@ -2,22 +2,20 @@
  * A model configuration as plain data, so that it can be sent to a worker thread or saved in a
  * checkpoint. Checkpoints contain the property names, so they must not change.
  */
-import { propertyNamed } from '../../../model/properties/invariants.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
+
 import { fastPaxos } from '../../../model/fast.js';
 import { log } from '../../../model/log.js';
 import { fastWith } from '../../../model/mutants/fast-mutants.js';
 import { logWith } from '../../../model/mutants/log-mutants.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
-import type { MutantCatalogue } from '../../../model/mutants/lookup.js';
-import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
-import { registerWith } from '../../../model/mutants/register-mutants.js';
+import { type MutantCatalogue, MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import { synodWith, type Mutant } from '../../../model/mutants/mutant.js';
 import { reconfigurationWith } from '../../../model/mutants/reconfiguration-mutants.js';
+import { registerWith } from '../../../model/mutants/register-mutants.js';
+import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { reconfiguration } from '../../../model/reconfiguration.js';
 import { register } from '../../../model/register.js';
-import type { Synod } from '../../../model/synod.js';
-import { synod } from '../../../model/synod.js';
+import { type Synod, synod } from '../../../model/synod.js';
 import type { ExploreOptions } from './engine.js';
 import type { FlaggedProtocol } from './invariants/invariants.js';
 import type { Symmetry } from './space/symmetry.js';

@@ -6,14 +6,13 @@ import {
 } from '../../../model/mutants/reconfiguration-mutants.js';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import { reconfiguration } from '../../../model/reconfiguration.js';
-import type { Synod, Transition } from '../../../model/synod.js';
-import { initialCluster, successors } from '../../../model/synod.js';
+import { type Synod, type Transition, initialCluster, successors } from '../../../model/synod.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 import { check, readTraces, writeTrace } from '../../index.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import type { RunLike } from '../../trace/from-run.js';
-import { explore } from './engine.js';
 import { explore as exploreReference } from '../reference-explorer.js';
+import { explore } from './engine.js';
 
 /** Returns a shortest run that chooses two values in a slot. */
 const findAgreementViolation = (protocol: Synod): RunLike =>

@@ -4,8 +4,8 @@ import { REGISTER_PROPERTIES, propertyNamed } from '../../../model/properties/in
 import { register } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { explore as exploreByLibrary } from '../../index.js';
-import { explore } from './engine.js';
 import { explore as exploreReference } from '../reference-explorer.js';
+import { explore } from './engine.js';
 
 const findMutant = (id: string) => REGISTER_MUTANTS.find((candidate) => candidate.id === id)!;
 const counterexampleLengths = (

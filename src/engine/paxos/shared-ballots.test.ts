@@ -1,12 +1,12 @@
 /** The claims of S10 in spec/synod.md. Two ballots of the model stand for one shared ballot. */
+
 import { expect, it } from 'vitest';
 import { exceptWhen } from '../../../model/leader.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
+import { synodWith, type Mutant } from '../../../model/mutants/mutant.js';
 import { SHARED_BALLOT_VARIANTS, sharedNumberOf } from '../../../model/mutants/shared-ballots.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { flexible } from '../../../model/quorum.js';
 import { endingPhase1Early } from '../../../model/rules/report-rules.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
 import { sampleOf } from '../../testing/sample.js';
 import { explore } from './engine.js';
 

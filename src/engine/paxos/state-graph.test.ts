@@ -2,15 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { flexible } from '../../../model/quorum.js';
-import type { Synod } from '../../../model/synod.js';
-import { blockers, initialCluster, synod, take } from '../../../model/synod.js';
+import { type Synod, blockers, initialCluster, synod, take } from '../../../model/synod.js';
+import { LimitError } from '../../base/base.js';
 import { sampleOf } from '../../testing/sample.js';
 import { explore } from './engine.js';
-import type { StateGraph } from './state-graph.js';
-import { buildStateGraph } from './state-graph.js';
-import { LimitError } from '../../base/base.js';
 import { buildStateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
+import { type StateGraph, buildStateGraph } from './state-graph.js';
 
 const graphFor = (protocol: Synod, symmetry: Symmetry): StateGraph =>
   buildStateGraph(buildStateSpace(protocol, symmetry, []));

@@ -2,15 +2,28 @@
  * Builds the explicit state graph of a protocol within small bounds, for drawing and for export. It
  * has every reachable state and every state-changing step.
  */
+
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
+import {
+  type Graph,
+  type GraphEdge,
+  type GraphLimits,
+  type GraphState,
+  graphTooLarge,
+  graphUnfinished,
+  MAX_GRAPH_STATES,
+} from '../general/explicit-graph.js';
 import { runToCompletion } from '../search-limits.js';
 import { createStateCheck } from './invariants/invariants.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  decodeCluster,
+  canonicalKeyOf,
+  stateFromKey,
+} from './space/space.js';
 import { successorsOf } from './space/successors.js';
-import type { Graph, GraphEdge, GraphLimits, GraphState } from '../general/explicit-graph.js';
-import { graphTooLarge, graphUnfinished, MAX_GRAPH_STATES } from '../general/explicit-graph.js';
-import type { TabulatedState, StateSpace } from './space/space.js';
-import { decodeCluster, canonicalKeyOf, stateFromKey } from './space/space.js';
 
 export interface StateGraph extends Graph<Cluster, Action> {
   readonly protocol: Synod;

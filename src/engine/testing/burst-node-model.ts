@@ -2,6 +2,7 @@
  * Seeded random node models that send bursts of messages, so that dead ones wait in front of live
  * ones. Unlike most phased models, they stay small on a network that consumes its messages.
  */
+
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import { diceFor } from './random-node-model.js';

@@ -1,10 +1,10 @@
 /** Random custom properties, as plain data that `buildProperty` turns into a property. */
+
 import fc from 'fast-check';
 import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Cluster, Transition } from '../../../model/synod.js';
-import type { Bounds, Target } from './variants.js';
-import { keysOf, targetsWithin } from './variants.js';
+import { type Bounds, type Target, keysOf, targetsWithin } from './variants.js';
 
 const votesIn = ({ acceptors }: Cluster) => acceptors.flatMap(({ history }) => history.votes);
 

@@ -1,11 +1,11 @@
 /** Simulates the threads of a general search in one thread, in a seeded order. */
+
 import type { Protocol } from '../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
-import { runToCompletion } from '../search-limits.js';
+import { type ProtocolOptions, frontierFor } from '../general/protocol.js';
 import { SearchShare } from '../general/shares/search-share.js';
 import type { SearchHelpers, ShareReport } from '../general/shares/tasks.js';
-import type { ProtocolOptions } from '../general/protocol.js';
-import { frontierFor } from '../general/protocol.js';
+import { runToCompletion } from '../search-limits.js';
 
 /** Each task runs before or after that of the main thread, and some pause within a state. */
 export function interleavedHelpers<S, A>(

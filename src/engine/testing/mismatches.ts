@@ -1,9 +1,9 @@
 /** Compares an exploration of the engine with the naive search. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { propertiesOf, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { Synod } from '../../../model/synod.js';
-import { initialCluster, successors } from '../../../model/synod.js';
+import { type Synod, initialCluster, successors } from '../../../model/synod.js';
 import type { Run } from '../paxos/counterexample/run.js';
 import type { Exploration, ExploreOptions, PropertyResult } from '../paxos/engine.js';
 import type { NaiveResult } from './naive-search.js';

@@ -2,10 +2,16 @@
  * A breadth-first search over plain cluster states, as the reference for differential.test.ts. It
  * shares only the model's definitions with the engine, so it must import nothing from src/.
  */
+
 import type { Property } from '../../../model/properties/properties.js';
 import { slotOf } from '../../../model/slots.js';
-import type { Acceptor, Cluster, Synod } from '../../../model/synod.js';
-import { initialCluster, successors } from '../../../model/synod.js';
+import {
+  type Acceptor,
+  type Cluster,
+  type Synod,
+  initialCluster,
+  successors,
+} from '../../../model/synod.js';
 import { permutationsOf } from '../../../model/util/lists.js';
 
 export interface NaiveResult {

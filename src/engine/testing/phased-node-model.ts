@@ -2,6 +2,7 @@
  * Adds phases to the nodes of a random model. A phase ignores some types of message, so a message can
  * be useless forever, or only until a timeout, a restart or another message changes the phase.
  */
+
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type {
   NodeContext,
@@ -9,8 +10,7 @@ import type {
   NodeNetwork,
   NodeOutcome,
 } from '../../../model/nodes/types.js';
-import { diceFor, patternOf, randomGroups } from './random-node-model.js';
-import type { Local, Message } from './random-node-model.js';
+import { diceFor, patternOf, randomGroups, type Local, type Message } from './random-node-model.js';
 
 type Phased = Local & { readonly phase: number };
 type Typed = Message & { readonly type: string };

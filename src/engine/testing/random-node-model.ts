@@ -1,4 +1,5 @@
 /** Seeded random node models with symmetric groups, for comparing searches with each other. */
+
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork, NodeOutcome } from '../../../model/nodes/types.js';
 import { randomBelow, randomSequence } from '../../base/random.js';

@@ -3,17 +3,20 @@
  * breadth-first search before it tries another one. Threads take turns in this process, so that
  * they can explore models with custom functions, which cannot be sent to a worker.
  */
+
 import type { Synod } from '../../../model/synod.js';
-import { Search } from '../paxos/bfs/search.js';
-import { runToCompletion } from '../search-limits.js';
-import type { StrategyOutcome } from '../paxos/bfs/search.js';
+import { Search, type StrategyOutcome } from '../paxos/bfs/search.js';
 import { combinePartialCounts, countShare, countStates } from '../paxos/count/count.js';
 import { exploreCustomCluster } from '../paxos/custom-cluster.js';
-import type { Exploration, ExplorationPlan, ExploreOptions } from '../paxos/engine.js';
-import { buildExploration } from '../paxos/engine.js';
+import {
+  type Exploration,
+  type ExplorationPlan,
+  type ExploreOptions,
+  buildExploration,
+} from '../paxos/engine.js';
 import { planSweepLayout } from '../paxos/sweep/sweep-layout.js';
-import type { SweepScheduler } from '../paxos/sweep/sweep.js';
-import { Sweep } from '../paxos/sweep/sweep.js';
+import { type SweepScheduler, Sweep } from '../paxos/sweep/sweep.js';
+import { runToCompletion } from '../search-limits.js';
 import { SharedPartitionGroup, allocateSearchMemory } from '../threads/shared-search.js';
 import { allocateSweepMemory, joinSweep } from '../threads/shared-sweep.js';
 

@@ -2,17 +2,24 @@
  * Random variants of Paxos, written the way a user of the library would write them. A variant is
  * plain data, so that fast-check can shrink and print it; `buildVariant` turns it into a model.
  */
+
 import fc from 'fast-check';
-import type { AcceptorParts, AcceptorState } from '../../../model/acceptor.js';
-import { mayPromise, mayVote } from '../../../model/acceptor.js';
+import {
+  type AcceptorParts,
+  type AcceptorState,
+  mayPromise,
+  mayVote,
+} from '../../../model/acceptor.js';
 import type { Guard } from '../../../model/guard.js';
-import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { promisesForBallot, referenceLeader } from '../../../model/leader.js';
+import {
+  type Leader,
+  type ProposalContext,
+  promisesForBallot,
+  referenceLeader,
+} from '../../../model/leader.js';
 import { acceptorWith } from '../../../model/mutants/mutant.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { flexible, majorities } from '../../../model/quorum.js';
-import type { Synod } from '../../../model/synod.js';
-import { synod } from '../../../model/synod.js';
+import { type Quorums, flexible, majorities } from '../../../model/quorum.js';
+import { type Synod, synod } from '../../../model/synod.js';
 
 /** The acceptor, ballot and value that a change treats differently from the others. */
 export interface Target {

@@ -4,6 +4,7 @@
  * older files deleted. So a killed process leaves one complete checkpoint or none. Every file has a
  * checksum.
  */
+
 import { createHash } from 'node:crypto';
 import {
   accessSync,
@@ -24,11 +25,11 @@ import {
 } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
-import { CheckpointError } from './errors.js';
-import { copyWithTag } from '../paxos/space/layout.js';
 import type { Partition } from '../paxos/bfs/partition.js';
-import type { ModelConfig } from '../paxos/model-config.js';
 import type { SearchFinding, Search } from '../paxos/bfs/search.js';
+import type { ModelConfig } from '../paxos/model-config.js';
+import { copyWithTag } from '../paxos/space/layout.js';
+import { CheckpointError } from './errors.js';
 
 const FORMAT = 'paxcheck-checkpoint';
 const VERSION = 1;

@@ -2,11 +2,15 @@
  * Counts states on several threads. Every thread computes the lowest ballots itself. The remaining
  * ballots are divided into work items, and the first thread to reach an item claims it.
  */
-import type { PartialCount } from '../paxos/count/count.js';
-import { combinePartialCounts, countStates, countShare } from '../paxos/count/count.js';
+
 import type { ClaimWork } from '../paxos/count/ballot-counter.js';
-import type { CountStrategy, ExplorationPlan } from '../paxos/engine.js';
-import { nullIfOutOfMemory } from '../paxos/engine.js';
+import {
+  type PartialCount,
+  combinePartialCounts,
+  countStates,
+  countShare,
+} from '../paxos/count/count.js';
+import { type CountStrategy, type ExplorationPlan, nullIfOutOfMemory } from '../paxos/engine.js';
 import type { Progress } from '../search-limits.js';
 import type { CountTask } from './tasks.nodejs.js';
 import type { WorkerPool } from './workers.nodejs.js';

@@ -1,20 +1,20 @@
 /** Runs shares of the general model checker's search (../general/search.ts) on worker threads. */
+
 import { parentPort } from 'node:worker_threads';
 import type { Protocol } from '../../../model/protocol.js';
-import { runToCompletion } from '../search-limits.js';
 import { nodeHeap } from '../general/heap.nodejs.js';
 import { ModelError } from '../general/model-error.js';
+import { type ProtocolOptions, frontierFor } from '../general/protocol.js';
 import { ThreadPayoff } from '../general/shares/payoff.js';
 import { SearchShare } from '../general/shares/search-share.js';
-import type {
-  SearchHelpers,
-  SearchProgress,
-  ShareReport,
-  ShareTask,
+import {
+  type SearchHelpers,
+  type SearchProgress,
+  type ShareReport,
+  type ShareTask,
+  NeedsOneThread,
 } from '../general/shares/tasks.js';
-import { NeedsOneThread } from '../general/shares/tasks.js';
-import type { ProtocolOptions } from '../general/protocol.js';
-import { frontierFor } from '../general/protocol.js';
+import { runToCompletion } from '../search-limits.js';
 import type { WorkerReady } from './tasks.nodejs.js';
 import { MAIN_WAIT_MS } from './thread-options.js';
 import { WorkerPool } from './workers.nodejs.js';

@@ -1,4 +1,5 @@
 /** An in-memory checkpoint, with which a single-threaded search continues on several threads. */
+
 import type { Partition } from '../paxos/bfs/partition.js';
 import type { ResumePoint, Search, StepTally } from '../paxos/bfs/search.js';
 import { copyWithTag } from '../paxos/space/layout.js';

@@ -1,10 +1,15 @@
 /** Runs a breadth-first search across threads, one partition each, and writes its checkpoints. */
-import type { SearchSnapshot } from './search-snapshot.js';
-import { restoreFromSnapshot } from './search-snapshot.js';
+
+import { type LevelFilter, LevelQueue, filterStatesInLevel } from '../paxos/bfs/level-queue.js';
+import type { Partition } from '../paxos/bfs/partition.js';
+import { SinglePartitionGroup } from '../paxos/bfs/rounds.js';
+import { type StrategyOutcome, type SearchResult, Search } from '../paxos/bfs/search.js';
+import { StateTable } from '../paxos/bfs/visited.js';
+import type { ExplorationPlan } from '../paxos/engine.js';
+import type { ModelConfig } from '../paxos/model-config.js';
 import { setUpWithin } from '../search-limits.js';
-import { CheckpointError } from './errors.js';
-import type { Checkpoint } from './checkpoint.nodejs.js';
 import {
+  type Checkpoint,
   checkpointFindings,
   prepareCheckpointFolder,
   readCheckpoint,
@@ -12,22 +17,17 @@ import {
   writeManifest,
   writePartition,
 } from './checkpoint.nodejs.js';
-import { SinglePartitionGroup } from '../paxos/bfs/rounds.js';
-import type { ExplorationPlan } from '../paxos/engine.js';
-import type { LevelFilter } from '../paxos/bfs/level-queue.js';
-import { LevelQueue, filterStatesInLevel } from '../paxos/bfs/level-queue.js';
-import type { Partition } from '../paxos/bfs/partition.js';
-import type { ModelConfig } from '../paxos/model-config.js';
-import type { StrategyOutcome, SearchResult } from '../paxos/bfs/search.js';
-import { Search } from '../paxos/bfs/search.js';
-import type { SharedSearchMemory } from './shared-search.js';
-import { SharedPartitionGroup, abortSearch, allocateSearchMemory } from './shared-search.js';
+import { CheckpointError } from './errors.js';
+import { type SearchSnapshot, restoreFromSnapshot } from './search-snapshot.js';
+import {
+  type SharedSearchMemory,
+  SharedPartitionGroup,
+  abortSearch,
+  allocateSearchMemory,
+} from './shared-search.js';
 import type { SaveResult, WorkerMessage, PartitionReport, SearchTask } from './tasks.nodejs.js';
-import type { WorkerPool } from './workers.nodejs.js';
-import { runInTimeSlices } from './workers.nodejs.js';
-import { StateTable } from '../paxos/bfs/visited.js';
-import type { ThreadOptions } from './thread-options.js';
-import { MAIN_WAIT_MS } from './thread-options.js';
+import { type ThreadOptions, MAIN_WAIT_MS } from './thread-options.js';
+import { type WorkerPool, runInTimeSlices } from './workers.nodejs.js';
 
 export interface PartitionSearch {
   readonly search: Search;

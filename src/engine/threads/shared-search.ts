@@ -9,6 +9,7 @@
  * foreign successor and one barrier per round. threads.slow.test.ts requires the same counts and
  * counterexamples as a single thread.
  */
+
 import type { PartitionGroup, PartitionStatus } from '../paxos/bfs/rounds.js';
 import { PeerThreadError } from './errors.js';
 

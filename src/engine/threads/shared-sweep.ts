@@ -5,8 +5,10 @@
  * layers with atomic ORs. No thread waits for a thread that is still starting; a late thread joins
  * at the current layer.
  */
+
 import { memoizeByKey } from '../../base/memoize.js';
 import { setBits, setBitsAtomically } from '../paxos/sweep/bits.js';
+import type { StateBitset } from '../paxos/sweep/state-bitset.js';
 import {
   createStripeScheduler,
   allocateStripeMemory,
@@ -16,7 +18,6 @@ import {
   findBottlenecks,
   countStripes,
 } from '../paxos/sweep/stripes.js';
-import type { StateBitset } from '../paxos/sweep/state-bitset.js';
 import type { SweepLayout } from '../paxos/sweep/sweep-layout.js';
 import type { SweepTotals, SweepScheduler } from '../paxos/sweep/sweep.js';
 import { PeerThreadError } from './errors.js';

@@ -2,25 +2,34 @@
  * Runs a bitset sweep across threads. Workers join only if the state space is large enough to
  * justify their start-up cost.
  */
-import { PeerThreadError } from './errors.js';
-import type { ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
+
 import {
+  type ExplorationPlan,
+  type SweepStrategy,
   nullIfOutOfMemory,
   planSweep,
   sweepOnOneThread,
   runUntilInterrupted,
 } from '../paxos/engine.js';
-import type { SearchLimits } from '../search-limits.js';
-import { runToCompletion } from '../search-limits.js';
-import type { SharedSweepMemory } from './shared-sweep.js';
-import { abortSweep, allocateSweepMemory, hasThreadWorked, joinSweep } from './shared-sweep.js';
 import type { SweepLayout } from '../paxos/sweep/sweep-layout.js';
-import type { ThreadSweepResult } from '../paxos/sweep/sweep.js';
-import { Sweep } from '../paxos/sweep/sweep.js';
+import { type ThreadSweepResult, Sweep } from '../paxos/sweep/sweep.js';
+import { type SearchLimits, runToCompletion } from '../search-limits.js';
+import { PeerThreadError } from './errors.js';
+import {
+  type SharedSweepMemory,
+  abortSweep,
+  allocateSweepMemory,
+  hasThreadWorked,
+  joinSweep,
+} from './shared-sweep.js';
 import type { SweepTask } from './tasks.nodejs.js';
+import {
+  type ThreadOptions,
+  DEFAULT_SOLO_STATES,
+  MAIN_WAIT_MS,
+  WORKER_WAIT_MS,
+} from './thread-options.js';
 import type { WorkerPool } from './workers.nodejs.js';
-import type { ThreadOptions } from './thread-options.js';
-import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-options.js';
 
 /**
  * The speed of bitset enumeration relative to breadth-first search: it covers this many bits in the

@@ -1,14 +1,15 @@
 /** The messages between the main thread and its workers. */
-import type { Checkpoint, SavedPartition } from './checkpoint.nodejs.js';
-import type { PartialCount } from '../paxos/count/count.js';
-import type { SearchSnapshot } from './search-snapshot.js';
+
 import type { LevelQueueSnapshot } from '../paxos/bfs/level-queue.js';
 import type { StepTally } from '../paxos/bfs/search.js';
+import type { StateTableSnapshot } from '../paxos/bfs/visited.js';
+import type { PartialCount } from '../paxos/count/count.js';
+import type { ThreadSweepResult } from '../paxos/sweep/sweep.js';
 import type { SearchLimits } from '../search-limits.js';
+import type { Checkpoint, SavedPartition } from './checkpoint.nodejs.js';
+import type { SearchSnapshot } from './search-snapshot.js';
 import type { SharedSearchMemory } from './shared-search.js';
 import type { SharedSweepMemory } from './shared-sweep.js';
-import type { ThreadSweepResult } from '../paxos/sweep/sweep.js';
-import type { StateTableSnapshot } from '../paxos/bfs/visited.js';
 
 /** A task for a worker that has built its state space. */
 export type WorkerTask = CountTask | SearchTask | SweepTask;

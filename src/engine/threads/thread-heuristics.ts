@@ -3,6 +3,7 @@
  * compile the same code as the main thread, on a core that the main thread's JIT compiler would
  * otherwise use.
  */
+
 import type { ModelConfig } from '../paxos/model-config.js';
 
 /**

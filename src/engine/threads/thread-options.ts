@@ -1,4 +1,5 @@
 /** The options and tuning constants of a multi-threaded exploration. */
+
 import type { ExploreOptions } from '../paxos/engine.js';
 import type { SearchLimits, SetupLimits } from '../search-limits.js';
 

@@ -3,12 +3,13 @@
  * is divided among threads by state hash, and can write checkpoints. The sweep strategy is divided
  * by bitset, and the counting strategy by work item.
  */
+
+import type { StrategyOutcome } from '../paxos/bfs/search.js';
 import { countStates } from '../paxos/count/count.js';
-import { createThreadedCount } from './count.nodejs.js';
-import type { SearchSnapshot } from './search-snapshot.js';
-import { snapshotSearch } from './search-snapshot.js';
-import type { Exploration, ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
 import {
+  type Exploration,
+  type ExplorationPlan,
+  type SweepStrategy,
   runStrategies,
   buildExploration,
   canSweep,
@@ -16,16 +17,15 @@ import {
   planExploration,
   unstartedExploration,
 } from '../paxos/engine.js';
+import { type ModelConfig, exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
 import { SetupStopped, setUpWithin } from '../search-limits.js';
-import type { ModelConfig } from '../paxos/model-config.js';
-import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
-import type { StrategyOutcome } from '../paxos/bfs/search.js';
-import { WorkerPool, runInTimeSlices } from './workers.nodejs.js';
-import { isExpectedToBeSlow } from './thread-heuristics.js';
-import type { ThreadOptions } from './thread-options.js';
-import { DEFAULT_SOLO_STATES } from './thread-options.js';
+import { createThreadedCount } from './count.nodejs.js';
+import { type SearchSnapshot, snapshotSearch } from './search-snapshot.js';
 import { SearchCoordinator } from './search.nodejs.js';
 import { sweepWithWorkers } from './sweep.nodejs.js';
+import { isExpectedToBeSlow } from './thread-heuristics.js';
+import { type ThreadOptions, DEFAULT_SOLO_STATES } from './thread-options.js';
+import { WorkerPool, runInTimeSlices } from './workers.nodejs.js';
 
 /**
  * Explores the configured model. Throws LimitError if the bounds are too large, and CheckpointError

@@ -2,11 +2,9 @@ import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { combinePartialCounts, countShare } from '../paxos/count/count.js';
-import { buildExploration, explore, planExploration } from '../paxos/engine.js';
+import { buildExploration, explore, planExploration, type Exploration } from '../paxos/engine.js';
+import { exploreOptionsOf, buildProtocol, type ModelConfig } from '../paxos/model-config.js';
 import { runToCompletion } from '../search-limits.js';
-import type { Exploration } from '../paxos/engine.js';
-import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
-import type { ModelConfig } from '../paxos/model-config.js';
 import { SharedPartitionGroup, allocateSearchMemory } from './shared-search.js';
 import { exploreConfig } from './threads.nodejs.js';
 

@@ -2,9 +2,16 @@
  * The entry point of a worker thread. It builds the same state space from the model configuration,
  * then runs the tasks that it receives.
  */
+
 import { parentPort, workerData } from 'node:worker_threads';
-import { planExploration } from '../paxos/engine.js';
-import type { ExplorationPlan } from '../paxos/engine.js';
+import { planExploration, type ExplorationPlan } from '../paxos/engine.js';
+import { exploreOptionsOf, buildProtocol, type ModelConfig } from '../paxos/model-config.js';
+import { runToCompletion } from '../search-limits.js';
+import { countOnWorker } from './count.nodejs.js';
+import { createPartitionSearch } from './search.nodejs.js';
+import { abortSearch } from './shared-search.js';
+import { abortSweep } from './shared-sweep.js';
+import { sweepOnWorker } from './sweep.nodejs.js';
 import type {
   CountReport,
   WorkerReady,
@@ -13,14 +20,6 @@ import type {
   SweepTask,
   WorkerTask,
 } from './tasks.nodejs.js';
-import { countOnWorker } from './count.nodejs.js';
-import { createPartitionSearch } from './search.nodejs.js';
-import { sweepOnWorker } from './sweep.nodejs.js';
-import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
-import type { ModelConfig } from '../paxos/model-config.js';
-import { runToCompletion } from '../search-limits.js';
-import { abortSearch } from './shared-search.js';
-import { abortSweep } from './shared-sweep.js';
 
 function runSearchTask(plan: ExplorationPlan, task: SearchTask): void {
   const { rounds, report } = createPartitionSearch(plan, task, Infinity, (message) =>

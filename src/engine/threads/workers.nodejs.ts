@@ -1,4 +1,5 @@
 /** Manages the worker threads, and keeps the main thread responsive while it explores. */
+
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { PeerThreadError } from './errors.js';

@@ -1,4 +1,5 @@
 /** Orders non-integer ballots, so that a trace header can list their names in ascending order. */
+
 import type { MapFile } from '../../trace/wire/wire.js';
 
 /**

@@ -2,8 +2,8 @@
  * Validates events as soon as they are extracted from a log file, so that an error can cite the
  * original log line.
  */
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import { showJson } from '../../trace/parse/show.js';
 import type { MapFile } from '../../trace/wire/wire.js';
 

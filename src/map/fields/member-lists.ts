@@ -1,6 +1,6 @@
 /** Turns the filled-in `members` and `outgoing` templates of a `configure` event into node lists. */
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import { showJson } from '../../trace/parse/show.js';
 import { parseJson } from './request-lists.js';
 

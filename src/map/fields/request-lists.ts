@@ -1,7 +1,7 @@
 /** Turns the filled-in `ops` template of a mapped event into a list of request ids. */
+
 import { parseLogJson } from '../../trace/log-lines/json-lines.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+import { type SourcePosition, traceError } from '../../trace/parse/errors.js';
 import { showJson } from '../../trace/parse/show.js';
 
 const MAX_ID_LENGTH = 128;

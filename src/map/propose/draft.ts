@@ -1,11 +1,17 @@
 /** Writes a draft map as YAML, with a CONFIRM comment on every guess. */
+
 import { toPrintable } from '../../trace/parse/show.js';
 import type { LogFieldRoles } from './fields.js';
 import { nodePrefixPattern } from './prefix.js';
 import { draftRaftRules } from './raft-rules.js';
 import { isRaftLog } from './raft-vocabulary.js';
-import type { DraftEvent, DraftRule, DraftRules, Template } from './rules.js';
-import { draftRules } from './rules.js';
+import {
+  type DraftEvent,
+  type DraftRule,
+  type DraftRules,
+  type Template,
+  draftRules,
+} from './rules.js';
 import type { MessageShape } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 

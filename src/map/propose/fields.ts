@@ -2,6 +2,7 @@
  * Guesses the structure of a JSON or CSV log file: which field holds the message, and which field
  * names the node.
  */
+
 import { findJsonInLine } from '../../trace/log-lines/json-lines.js';
 import { TableReader } from '../../trace/log-lines/tables.js';
 import type { LogRecord } from '../records.js';

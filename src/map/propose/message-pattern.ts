@@ -1,7 +1,7 @@
 /** Writes the pattern that matches one shape of message. */
+
 import { compilePattern } from '../syntax/patterns.js';
-import type { MessageShape } from './shapes.js';
-import { fixedTextOf } from './shapes.js';
+import { type MessageShape, fixedTextOf } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 
 interface PatternNeeds {

@@ -1,4 +1,5 @@
 /** Separates a log line's message from its prefix: time, level, thread, logger and node name. */
+
 import { escapeLiteral, withoutColours } from './tokens.js';
 import { guessStep } from './vocabulary.js';
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LogFile } from '../map.js';
-import { mapLogs } from '../map.js';
 import { readMap } from '../map-file.js';
+import { type LogFile, mapLogs } from '../map.js';
 import { DRAFT_WARNING } from './draft.js';
 import { guessInputFormat, guessRecordStart } from './fields.js';
 import { guessNodeNames } from './prefix.js';

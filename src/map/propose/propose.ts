@@ -5,11 +5,10 @@
  * messages, roles.ts and rules.ts guess their meaning (raft-rules.ts for Raft), and draft.ts writes
  * the YAML.
  */
+
 import type { LogFile } from '../map.js';
-import type { LogRecord } from '../records.js';
-import { readRecords } from '../records.js';
-import type { LogFormat } from './draft.js';
-import { draftMap } from './draft.js';
+import { type LogRecord, readRecords } from '../records.js';
+import { type LogFormat, draftMap } from './draft.js';
 import { guessFieldRoles, guessInputFormat, guessRecordStart } from './fields.js';
 import { guessNodeNames } from './prefix.js';
 import { MessageShapes } from './shapes.js';

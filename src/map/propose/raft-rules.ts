@@ -1,9 +1,14 @@
 /** Drafts the rules of a `whole-log` map from the messages of a Raft implementation. */
+
 import { shortestPattern } from './message-pattern.js';
-import type { RaftField, RaftStep } from './raft-vocabulary.js';
-import { RAFT_KEYWORDS, raftFieldsOf, raftKeywordIndexOf } from './raft-vocabulary.js';
-import type { DraftEvent, DraftRule, DraftRules } from './rules.js';
-import { mergeRules } from './rules.js';
+import {
+  type RaftField,
+  type RaftStep,
+  RAFT_KEYWORDS,
+  raftFieldsOf,
+  raftKeywordIndexOf,
+} from './raft-vocabulary.js';
+import { type DraftEvent, type DraftRule, type DraftRules, mergeRules } from './rules.js';
 import type { MessageShape, Variable } from './shapes.js';
 import { splitIdentifiers } from './vocabulary.js';
 

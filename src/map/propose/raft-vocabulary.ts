@@ -1,6 +1,6 @@
 /** The words that Raft implementations commonly use for protocol steps and their fields. */
-import type { MessageShape, Variable } from './shapes.js';
-import { fixedTextOf } from './shapes.js';
+
+import { type MessageShape, type Variable, fixedTextOf } from './shapes.js';
 import { splitIdentifiers } from './vocabulary.js';
 
 /** `request` is a candidate's request for votes, which is no event but may give its last entry. */

@@ -1,9 +1,8 @@
 /** Guesses which variables of a message are its ballot, slot and value. */
+
 import type { MessageShape, Variable } from './shapes.js';
-import type { DataType } from './tokens.js';
-import { dataTypeOf } from './tokens.js';
-import type { Role } from './vocabulary.js';
-import { CONFIDENCE, labelConfidence } from './vocabulary.js';
+import { type DataType, dataTypeOf } from './tokens.js';
+import { type Role, CONFIDENCE, labelConfidence } from './vocabulary.js';
 
 export interface RoleGuess {
   readonly variable: Variable;

@@ -1,10 +1,9 @@
 /** Selects the messages that best stand for each protocol step, and drafts a map rule for each. */
+
 import { shortestPattern } from './message-pattern.js';
-import type { RoleGuess, Roles } from './roles.js';
-import { RoleGuesser } from './roles.js';
+import { type RoleGuess, type Roles, RoleGuesser } from './roles.js';
 import type { MessageShape } from './shapes.js';
-import type { Role, StepKind } from './vocabulary.js';
-import { CONFIDENCE, guessStep } from './vocabulary.js';
+import { type Role, type StepKind, CONFIDENCE, guessStep } from './vocabulary.js';
 
 interface Candidate {
   readonly shape: MessageShape;

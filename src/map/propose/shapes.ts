@@ -1,11 +1,10 @@
 /** Groups log messages by shape: their text without the parts that vary between lines. */
+
 import type { LogRecord } from '../records.js';
 import { isLoggerField } from './fields.js';
 import { messageOffsetOf } from './prefix.js';
-import type { DataType, Token } from './tokens.js';
-import { dataTypeOf, tokenize, withoutColours } from './tokens.js';
-import type { Step } from './vocabulary.js';
-import { guessStep } from './vocabulary.js';
+import { type DataType, type Token, dataTypeOf, tokenize, withoutColours } from './tokens.js';
+import { type Step, guessStep } from './vocabulary.js';
 
 /** A variable part of a message, or a JSON field or CSV column that accompanies the message. */
 export interface Variable {

@@ -1,4 +1,5 @@
 /** Splits a log message into fixed text and the parts that vary between lines. */
+
 import { toPrintable } from '../../trace/parse/show.js';
 import { BUILT_IN_PATTERNS } from '../syntax/patterns.js';
 import { labelConfidence } from './vocabulary.js';

@@ -1,4 +1,5 @@
 /** Works out which address in the leaders' log files belongs to which acceptor's log file. */
+
 import { matchReplies, requiredReport } from './matching.js';
 import type { AcceptorLog, LeaderLog } from './types.js';
 

@@ -6,14 +6,13 @@
  * so this order is valid for it, whatever the clocks say and however its threads interleave their
  * lines. A vote that does break a promise appears as a vote that the promise failed to report.
  */
+
 import { increment } from '../../base/counts.js';
 import { assignAddresses } from './addresses.js';
 import { matchReplies, requiredReport } from './matching.js';
 import { mixesRegisters } from './mixed-registers.js';
-import type { BallotSorter } from './run-logs.js';
-import { RunLogs } from './run-logs.js';
-import type { LoggedEvent, Rank, Reply } from './types.js';
-import { NO_RANK } from './types.js';
+import { type BallotSorter, RunLogs } from './run-logs.js';
+import { type LoggedEvent, type Rank, type Reply, NO_RANK } from './types.js';
 
 /** A reason why the replies do not suffice to check the promises. */
 export interface ReplyGap {

@@ -1,4 +1,5 @@
 /** The event kind and the fields that only maps have, because replies never reach a trace. */
+
 import type { MapFile } from '../../trace/wire/wire.js';
 
 /** The fields that a map may add to those of the trace format, by event kind. */

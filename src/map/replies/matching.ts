@@ -1,7 +1,7 @@
 /** Finds the promise that each reply belongs to. */
+
 import { findFirstIndex } from '../../../model/util/lists.js';
-import type { AcceptorLog, LeaderLog, Rank, Reply } from './types.js';
-import { NO_RANK } from './types.js';
+import { type AcceptorLog, type LeaderLog, type Rank, type Reply, NO_RANK } from './types.js';
 
 /** Returns the acceptor's highest vote below `ballot`, which its promise for `ballot` must report. */
 export function requiredReport({ votes }: AcceptorLog, ballot: Rank): Rank {

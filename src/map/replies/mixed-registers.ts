@@ -1,4 +1,5 @@
 /** Recognises a trace that mixes several registers, because their log lines use the same name. */
+
 import { requiredReport } from './matching.js';
 import type { AcceptorLog, Rank, Reply } from './types.js';
 

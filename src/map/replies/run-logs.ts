@@ -1,6 +1,14 @@
 /** Sorts the events of one trace into what each acceptor and each leader logged. */
-import type { AcceptorLog, LeaderLog, LoggedEvent, Prepare, Rank, Reply } from './types.js';
-import { NO_RANK } from './types.js';
+
+import {
+  type AcceptorLog,
+  type LeaderLog,
+  type LoggedEvent,
+  type Prepare,
+  type Rank,
+  type Reply,
+  NO_RANK,
+} from './types.js';
 
 /** Returns the distinct ballots in ascending order. */
 export type BallotSorter = (ballots: Iterable<string>) => readonly string[];

@@ -2,6 +2,7 @@
  * Stores many lists of JSON items. Short lists stay in memory, and long lists spill to a temporary
  * file. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import { Spool } from '../../trace/files/spool.js';
 

@@ -2,6 +2,7 @@
  * A stable external merge sort of JSON items by string keys. Requires Node. sorter.test.ts compares
  * it with `Array.prototype.sort`.
  */
+
 import { Spool } from '../../trace/files/spool.js';
 import { EventStore } from './event-store.js';
 

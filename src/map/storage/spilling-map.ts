@@ -2,6 +2,7 @@
  * A map from strings to JSON values that moves entries to a temporary file once they are no longer
  * used. Requires Node. spilling-map.test.ts compares it with `Map`.
  */
+
 import { Buffer } from 'node:buffer';
 import { Spool } from '../../trace/files/spool.js';
 

@@ -2,6 +2,7 @@
  * Runs synchronous code with a timeout, because a regular expression can backtrack practically
  * forever. Requires Node.
  */
+
 import { Script } from 'node:vm';
 
 const script = new Script('globalThis[Symbol.for("paxcheck.bounded")]()');

@@ -1,10 +1,10 @@
 /** Maps log files that a test holds in memory, and checks the resulting traces. */
+
 import { Buffer } from 'node:buffer';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/types/result.js';
 import { toValidTrace } from '../../library/validators.js';
-import type { Trace } from '../../trace/trace.js';
-import { readTraces } from '../../trace/trace.js';
+import { type Trace, readTraces } from '../../trace/trace.js';
 import type { LogMap } from '../map-file.js';
 import { asTraceFile, mapLogs } from '../map.js';
 

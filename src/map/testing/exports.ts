@@ -1,4 +1,5 @@
 /** Rewrites log files in the ways that operators export them. */
+
 import type { LogTexts } from './check-logs.js';
 
 /** Returns the files that replace one, given its name without `.log` and its three parts. */

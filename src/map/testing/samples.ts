@@ -1,4 +1,5 @@
 /** Loads the sample runs of the built-in maps. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { LogTexts } from './check-logs.js';

@@ -1,6 +1,6 @@
 /** Reads the times of consecutive log records. */
-import type { Timestamp } from '../../trace/files/timestamps.js';
-import { firstTimestamp, timestampInFields } from '../../trace/files/timestamps.js';
+
+import { type Timestamp, firstTimestamp, timestampInFields } from '../../trace/files/timestamps.js';
 
 export interface TimedText {
   readonly text: string;

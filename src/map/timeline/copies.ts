@@ -2,8 +2,8 @@
  * Finds the records that a second export repeats. Equal lines alone prove nothing, because a node
  * may do the same thing twice within one tick of its clock, and that may be the fault.
  */
-import type { Mark, MarkTable } from './marks.js';
-import { isBefore, NO_NODE, SECOND_MS } from './marks.js';
+
+import { type Mark, type MarkTable, isBefore, NO_NODE, SECOND_MS } from './marks.js';
 
 /** The first and last line of a part of a file. */
 export type LineRange = readonly [first: number, last: number];

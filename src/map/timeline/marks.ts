@@ -1,4 +1,5 @@
 /** A table with one row of numbers, a mark, for each log record that a map matches. */
+
 import { Spool } from '../../trace/files/spool.js';
 
 export interface Mark {

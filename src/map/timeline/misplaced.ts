@@ -1,9 +1,8 @@
 /** Finds the lines of a log file whose true position neither the file nor the timestamps prove. */
-import type { TraceError } from '../../trace/parse/errors.js';
-import { traceError } from '../../trace/parse/errors.js';
+
+import { type TraceError, traceError } from '../../trace/parse/errors.js';
 import { isSameRecord } from './copies.js';
-import type { Mark, MarkTable } from './marks.js';
-import { isBefore, NO_NODE, SECOND_MS } from './marks.js';
+import { type Mark, type MarkTable, isBefore, NO_NODE, SECOND_MS } from './marks.js';
 
 /** A slow thread or a clock correction delays lines by up to this long, and then they catch up. */
 const MAX_DELAY_MS = 60 * SECOND_MS;

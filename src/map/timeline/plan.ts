@@ -1,8 +1,8 @@
 /** Decides from the timestamps in which order log files are read, and which lines are skipped. */
+
 import { dirname, resolve } from 'node:path';
 import type { TraceError } from '../../trace/parse/errors.js';
-import type { LineRange } from './copies.js';
-import { findCopies } from './copies.js';
+import { type LineRange, findCopies } from './copies.js';
 import { groupBySharedKeys } from './groups.js';
 import { isBefore, SECOND_MS } from './marks.js';
 import { findMisplacedLines } from './misplaced.js';

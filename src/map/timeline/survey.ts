@@ -1,7 +1,7 @@
 /** Notes when, and by which nodes, the records of each log file were written. */
+
 import { crc32 } from 'node:zlib';
-import type { TimedText } from './clock.js';
-import { RecordClock } from './clock.js';
+import { type TimedText, RecordClock } from './clock.js';
 import { isBefore, MarkTable, NO_NODE } from './marks.js';
 
 interface SurveyedEvent {

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import { acceptor, all, and, atom, ballot, not, some } from './formula.js';
-import { alternations, findShadowedVariable, findCyclicSort } from './fragment.js';
 import { obligationsOf, sortNamesFor, undecidableSort } from '../obligations.js';
-import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS } from './smt.js';
 import {
   hasFormulas,
   registerSystemNamed,
   quorumRuleFor,
   systemNamed,
 } from '../system/variants.js';
+import { acceptor, all, and, atom, ballot, not, some } from './formula.js';
+import { alternations, findShadowedVariable, findCyclicSort } from './fragment.js';
+import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS } from './smt.js';
 
 const [A, B] = [acceptor('A'), ballot('B')];
 

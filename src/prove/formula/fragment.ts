@@ -4,6 +4,7 @@
  * function. If these functions form no cycle among the sorts, there are finitely many ground terms
  * for the solver to instantiate.
  */
+
 import type { Formula, Sort } from './formula.js';
 import type { SortNames } from './smt.js';
 

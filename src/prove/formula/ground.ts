@@ -3,6 +3,7 @@
  * ballot), values 0..V-1 and explicit quorums. If the truth value of every atomic formula is known,
  * the result is a boolean; otherwise it is a propositional formula.
  */
+
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Formula, Sort, Term } from './formula.js';
 

@@ -1,6 +1,6 @@
 /** Prints formulas as SMT-LIB 2.6 in the logic UF (uninterpreted sorts and functions). */
-import type { Formula, Signature, Sort, Term } from './formula.js';
-import { NONE } from './formula.js';
+
+import { type Formula, type Signature, type Sort, type Term, NONE } from './formula.js';
 
 /**
  * The SMT name of each sort. If both phases use the same quorums, the two quorum sorts share a

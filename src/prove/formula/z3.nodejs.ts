@@ -2,9 +2,9 @@
  * Z3 through the npm package `z3-solver`, which is optional because it is large and only the prover
  * needs it.
  */
+
 import type { init as InitZ3 } from 'z3-solver';
-import type { SolverAnswer, SolverResult, Solver } from './solver.js';
-import { countAssertions } from './solver.js';
+import { type SolverAnswer, type SolverResult, type Solver, countAssertions } from './solver.js';
 
 /** Thrown if `z3-solver` is not installed. */
 export class SolverMissing extends Error {

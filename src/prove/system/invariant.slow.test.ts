@@ -1,21 +1,27 @@
 import { describe, expect, test } from 'vitest';
-import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
+import { mayPromise, mayVote } from '../../../model/acceptor.js';
+import { acceptGuard, oneQuorumAdopts, quorumOfPhase1 } from '../../../model/leader.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
+import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
 import { register } from '../../../model/register.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
-import { initialCluster, messageHistoryOf, successors, synod } from '../../../model/synod.js';
-import { acceptGuard, oneQuorumAdopts, quorumOfPhase1 } from '../../../model/leader.js';
-import { mayPromise, mayVote } from '../../../model/acceptor.js';
+import {
+  type Cluster,
+  type Synod,
+  initialCluster,
+  messageHistoryOf,
+  successors,
+  synod,
+} from '../../../model/synod.js';
 import { randomNumbers } from '../../base/random.js';
 import { ballot, value } from '../formula/formula.js';
 import { holds } from '../formula/ground.js';
 import { chosen, safeAt } from './invariant.js';
 import { REFERENCE } from './parts.js';
 import { scopeOf, interpretationOf } from './structure.js';
-import { registerSystemNamed, systemNamed } from './variants.js';
 import { LEARNER_FORMULAS } from './variants-leader.js';
+import { registerSystemNamed, systemNamed } from './variants.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 

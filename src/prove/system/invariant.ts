@@ -3,6 +3,7 @@
  * groups of clauses. The clauses about messages prove safety for any acceptor that satisfies them.
  * The clauses about acceptor variables show that the reference acceptor does satisfy them.
  */
+
 import {
   acceptor,
   all,
@@ -17,8 +18,9 @@ import {
   some,
   term,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
 import {
   barred,
   left,

@@ -2,15 +2,19 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { EMPTY_HISTORY, maxBal } from '../../../model/history.js';
 import { majorities } from '../../../model/quorum.js';
 import { asConsensus, asVoting, votingOf } from '../../../model/refinement/refinement.js';
-import type { Cluster } from '../../../model/synod.js';
-import { initialCluster, successors, synod } from '../../../model/synod.js';
-import type { Voting, VotingState } from '../../../model/refinement/voting.js';
-import { initialVoting, votingSuccessors } from '../../../model/refinement/voting.js';
+import {
+  type Voting,
+  type VotingState,
+  initialVoting,
+  votingSuccessors,
+} from '../../../model/refinement/voting.js';
+import { type Cluster, initialCluster, successors, synod } from '../../../model/synod.js';
 import { assignments, holds } from '../formula/ground.js';
-import { refinesVoting, votingWith } from './levels.js';
-import { obligationsOf, smtOf } from '../obligations.js';
 import { SHARED_QUORUM_SORT } from '../formula/smt.js';
 import type { Solver } from '../formula/solver.js';
+import { z3Solver } from '../formula/z3.nodejs.js';
+import { obligationsOf, smtOf } from '../obligations.js';
+import { refinesVoting, votingWith } from './levels.js';
 import {
   atomsOf,
   isMoveEnabled,
@@ -20,7 +24,6 @@ import {
   interpretationOf,
 } from './structure.js';
 import { systemNamed } from './variants.js';
-import { z3Solver } from '../formula/z3.nodejs.js';
 
 const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 

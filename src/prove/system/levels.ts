@@ -2,6 +2,7 @@
  * Voting and Consensus as first-order systems, for any number of acceptors, ballots and values,
  * with the refinement mappings between the levels. They mirror the files in `model/refinement`.
  */
+
 import { hasVote, maxBal } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
 import { messageHistoryOf } from '../../../model/synod.js';
@@ -19,14 +20,13 @@ import {
   or,
   some,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
-import { chosen, quorumAxiom, safeAt } from './invariant.js';
-import type { QuorumRule } from './invariant.js';
+import { chosen, quorumAxiom, safeAt, type QuorumRule } from './invariant.js';
 import { a, b, c, q, v } from './parts.js';
 import { barred, member1, quiet, RELATIONS, reported, voted } from './relations.js';
-import type { Clause, Move, Refinement, System } from './system.js';
-import { relation } from './system.js';
+import { type Clause, type Move, type Refinement, type System, relation } from './system.js';
 
 const [A, X] = [acceptor('A'), acceptor('X')];
 const [B, C, D, E] = [ballot('B'), ballot('C'), ballot('D'), ballot('E')];

@@ -3,10 +3,10 @@
  * raises the shared promise. A property that holds in one slot, whatever happens in the other
  * slots, holds for any number of slots.
  */
+
 import { and, equal, NONE, not } from '../formula/formula.js';
 import type { QuorumRule } from './invariant.js';
-import type { StepCase } from './parts.js';
-import { a, b, systemOf } from './parts.js';
+import { type StepCase, a, b, systemOf } from './parts.js';
 import { barred, promisesBallot } from './relations.js';
 import type { System } from './system.js';
 

@@ -3,6 +3,7 @@
  * `AcceptorParts` and `Leader` in the executable model, so a mutant changes the same component in
  * both. `systemOf` assembles the formulas into transitions.
  */
+
 import {
   acceptor,
   all,
@@ -18,10 +19,10 @@ import {
   term,
   TRUE,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
-import { goalsFor, INVARIANT, quorumAxiom } from './invariant.js';
-import type { QuorumRule } from './invariant.js';
+import { goalsFor, INVARIANT, quorumAxiom, type QuorumRule } from './invariant.js';
 import {
   barred,
   member1,
@@ -37,8 +38,8 @@ import {
   sendsVote,
   stored,
   storesVote,
+  type StoredVote,
 } from './relations.js';
-import type { StoredVote } from './relations.js';
 import type { Clause, Conditions, Move, Relation, System, Updates } from './system.js';
 
 /**

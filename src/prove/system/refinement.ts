@@ -3,10 +3,20 @@
  * matches a transition of the abstract system or leaves its state unchanged. Transitions of the two
  * systems share parameters by name.
  */
-import type { Formula, Term } from '../formula/formula.js';
-import { applyUpdates, all, and, iff, NONE, not, substitute, term } from '../formula/formula.js';
-import type { Move, Refinement, System, Witness } from './system.js';
-import { afterMove } from './system.js';
+
+import {
+  type Formula,
+  type Term,
+  applyUpdates,
+  all,
+  and,
+  iff,
+  NONE,
+  not,
+  substitute,
+  term,
+} from '../formula/formula.js';
+import { type Move, type Refinement, type System, type Witness, afterMove } from './system.js';
 
 /**
  * A formula to prove as part of a refinement. It must follow from the invariant, the transition's

@@ -4,6 +4,7 @@
  * it updates (see `model/register.ts`). The relation contains(b, c) tracks whether ballot b's value
  * includes ballot c's update.
  */
+
 import { ballotsApplyingChange } from '../../../model/properties/register.js';
 import { lineageOf } from '../../../model/register.js';
 import {
@@ -21,15 +22,13 @@ import {
   some,
   term,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
-import { chosenAt, goalsFor, INVARIANT } from './invariant.js';
-import type { QuorumRule } from './invariant.js';
-import type { ActionCase, SystemParts } from './parts.js';
-import { b, c, REFERENCE, systemOf, v, w } from './parts.js';
+import { chosenAt, goalsFor, INVARIANT, type QuorumRule } from './invariant.js';
+import { type ActionCase, type SystemParts, b, c, REFERENCE, systemOf, v, w } from './parts.js';
 import { left, member2, proposed, voted } from './relations.js';
-import type { Clause, Relation, System } from './system.js';
-import { relation } from './system.js';
+import { type Clause, type Relation, type System, relation } from './system.js';
 
 const A = acceptor('A');
 const [B, C] = [ballot('B'), ballot('C')];

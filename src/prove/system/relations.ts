@@ -4,14 +4,22 @@
  * vote; the others describe the messages sent. Using relations instead of functions keeps the proof
  * decidable (see docs/internals/proofs.md).
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { hasVote } from '../../../model/history.js';
 import type { Cluster } from '../../../model/synod.js';
 import { NO_BALLOT } from '../../../model/types.js';
-import type { Formula, Term } from '../formula/formula.js';
-import { and, below, equal, not, notAbove, or } from '../formula/formula.js';
-import type { Relation, Updates } from './system.js';
-import { relation } from './system.js';
+import {
+  type Formula,
+  type Term,
+  and,
+  below,
+  equal,
+  not,
+  notAbove,
+  or,
+} from '../formula/formula.js';
+import { type Relation, type Updates, relation } from './system.js';
 
 export const prepared = relation('prepared');
 export const promised = relation('promised');

@@ -1,16 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { LogState } from '../../../model/log.js';
-import { log } from '../../../model/log.js';
-import { historyIn, votesIn } from '../../../model/slots.js';
+import { type LogState, log } from '../../../model/log.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
+import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
-import { register } from '../../../model/register.js';
-import type { Action, Cluster, Synod } from '../../../model/synod.js';
-import { initialCluster, successors, synod } from '../../../model/synod.js';
 import { flexible } from '../../../model/quorum.js';
+import { register } from '../../../model/register.js';
+import { historyIn, votesIn } from '../../../model/slots.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  initialCluster,
+  successors,
+  synod,
+} from '../../../model/synod.js';
 import { explore } from '../../engine/reference-explorer.js';
 import { assignments } from '../formula/ground.js';
+import { logSystem } from './log.js';
 import {
   isMoveEnabled,
   interpretationKey,
@@ -18,7 +24,6 @@ import {
   interpretationAfter,
   interpretationOf,
 } from './structure.js';
-import { logSystem } from './log.js';
 import type { Move, System } from './system.js';
 import { hasFormulas, registerSystemNamed, systemNamed } from './variants.js';
 

@@ -2,17 +2,15 @@
  * Converts between states of the executable model and finite first-order structures, and applies
  * the prover's transitions to those structures.
  */
-import type { Cluster, Synod } from '../../../model/synod.js';
-import type { PromiseMessage, Vote } from '../../../model/types.js';
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { EMPTY_HISTORY, sortHistory } from '../../../model/history.js';
+import type { Cluster, Synod } from '../../../model/synod.js';
+import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
-import type { Formula, Sort, Term } from '../formula/formula.js';
-import { term } from '../formula/formula.js';
-import type { Scope } from '../formula/ground.js';
-import { assignments, elementsOf, holds } from '../formula/ground.js';
-import type { Move, System } from './system.js';
-import { guardOf } from './system.js';
+import { type Formula, type Sort, type Term, term } from '../formula/formula.js';
+import { type Scope, assignments, elementsOf, holds } from '../formula/ground.js';
+import { type Move, type System, guardOf } from './system.js';
 
 /** An interpretation: returns whether a relation holds for the given elements. */
 export type Interpretation = (relation: string, args: readonly number[]) => boolean;

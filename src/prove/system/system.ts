@@ -2,9 +2,19 @@
  * Defines a system to prove: a first-order transition system, the clauses of its inductive
  * invariant, and the goals they must imply.
  */
+
 import type { Cluster, Synod } from '../../../model/synod.js';
-import type { Formula, Signature, Term, Update } from '../formula/formula.js';
-import { applyUpdates, and, atom, FALSE, TRUE } from '../formula/formula.js';
+import {
+  type Formula,
+  type Signature,
+  type Term,
+  type Update,
+  applyUpdates,
+  and,
+  atom,
+  FALSE,
+  TRUE,
+} from '../formula/formula.js';
 
 export type Updates = Readonly<Record<string, Update>>;
 /**

@@ -3,6 +3,7 @@
  * variants (ids starting with H). Each definition lists only what differs from the correct
  * acceptor.
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { isOwnBallot } from '../../../model/mutants/mutant.js';
 import type { Cluster } from '../../../model/synod.js';
@@ -21,11 +22,13 @@ import {
   or,
   TRUE,
   value,
+  type Term,
 } from '../formula/formula.js';
-import type { Term } from '../formula/formula.js';
 import { MESSAGE_CLAUSES, INVARIANT, ACCEPTOR_CLAUSES } from './invariant.js';
-import type { SystemParts, ReportCase, StepCase } from './parts.js';
 import {
+  type SystemParts,
+  type ReportCase,
+  type StepCase,
   a,
   abovePromise,
   b,
@@ -51,8 +54,7 @@ import {
   variablesOf,
   voted,
 } from './relations.js';
-import type { Clause, Relation, Updates } from './system.js';
-import { relation } from './system.js';
+import { type Clause, type Relation, type Updates, relation } from './system.js';
 
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 const [V, W] = [value('V'), value('W')];

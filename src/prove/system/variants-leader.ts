@@ -3,6 +3,7 @@
  * starting with L) and the safe variant H6. Each definition lists only what differs from the
  * correct protocol.
  */
+
 import {
   acceptor,
   all,
@@ -20,11 +21,13 @@ import {
   term,
   TRUE,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
 import { chosen, INVARIANT } from './invariant.js';
-import type { ActionCase, SystemParts } from './parts.js';
 import {
+  type ActionCase,
+  type SystemParts,
   a,
   b,
   c,
@@ -53,8 +56,7 @@ import {
   reported,
   voted,
 } from './relations.js';
-import type { Conditions, Move, Relation, Updates } from './system.js';
-import { relation } from './system.js';
+import { type Conditions, type Move, type Relation, type Updates, relation } from './system.js';
 
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 

@@ -3,6 +3,7 @@
  * with C) and the acceptor mutant A9, whose register version differs from its single-decree
  * version.
  */
+
 import type { Cluster } from '../../../model/synod.js';
 import {
   acceptor,
@@ -18,10 +19,22 @@ import {
   some,
   term,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
-import type { SystemParts, StepCase } from './parts.js';
-import { a, b, c, d, localMove, reportsStored, v, w } from './parts.js';
+import {
+  type SystemParts,
+  type StepCase,
+  a,
+  b,
+  c,
+  d,
+  localMove,
+  reportsStored,
+  v,
+  w,
+} from './parts.js';
+import { appliesAgain } from './register.js';
 import {
   barred,
   forgetsPromise,
@@ -36,9 +49,7 @@ import {
   storesVote,
   voted,
 } from './relations.js';
-import { appliesAgain } from './register.js';
-import type { Move, Relation, Updates } from './system.js';
-import { relation } from './system.js';
+import { type Move, type Relation, type Updates, relation } from './system.js';
 import { LEADER_FORMULAS } from './variants-leader.js';
 
 const [A, C, E, W] = [acceptor('A'), ballot('C'), ballot('E'), value('W')];

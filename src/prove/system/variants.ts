@@ -2,11 +2,10 @@
  * Builds the first-order transition system for correct Paxos and for each deliberately modified
  * variant (mutant).
  */
-import type { QuorumRule } from './invariant.js';
-import { INVARIANT } from './invariant.js';
+
+import { type QuorumRule, INVARIANT } from './invariant.js';
 import { refinesVoting, REPORT_IS_LOWER } from './levels.js';
-import { systemOf } from './parts.js';
-import type { SystemParts } from './parts.js';
+import { systemOf, type SystemParts } from './parts.js';
 import { registerOf } from './register.js';
 import type { System } from './system.js';
 import {

@@ -4,6 +4,7 @@
  * states that can be displayed. The proof does not use them, because they fall outside the
  * decidable fragment of first-order logic.
  */
+
 import {
   acceptor,
   all,
@@ -20,8 +21,9 @@ import {
   some,
   TRUE,
   value,
+  type Formula,
+  type Term,
 } from '../formula/formula.js';
-import type { Formula, Term } from '../formula/formula.js';
 import {
   barred,
   left,
@@ -34,8 +36,7 @@ import {
   stored,
   voted,
 } from './relations.js';
-import type { System } from './system.js';
-import { relation } from './system.js';
+import { type System, relation } from './system.js';
 
 const A = acceptor('A');
 const [B, C, D] = [ballot('B'), ballot('C'), ballot('D')];

@@ -1,4 +1,5 @@
 /** Finds the events that show how two different values were chosen or decided. */
+
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkEvent } from '../../check/rules/check-event.js';
 import { compileTrace } from '../../check/rules/compile.js';

@@ -1,22 +1,22 @@
 /**
  * Formats the result of checking a trace, as text and in the stable JSON format of docs/reference/json.md.
  */
+
+import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Explanation } from '../../check/types/result.js';
-import { plural } from '../../base/base.js';
 import { positionInTrace } from '../../trace/trace.js';
 import { describeEvent, slotSuffix } from '../text/event.js';
 import { eventAt, traceOfFinding } from './event-lookup.js';
-import { impactJson, findingWithImpact } from './impact.js';
-import { registerJson } from './safety-failure.js';
-import { describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
+import { describeGap } from './evidence.js';
+import { impactJson, findingWithImpact } from './impact.js';
 import { formatLineReference, formatPlace, inputPlace, locateWaitChain } from './places.js';
 import { describeUntestedRecovery } from './recovery.js';
+import { registerJson } from './safety-failure.js';
+import { type CheckTextOptions, formatTraceReport } from './summary-text.js';
 import { describeOutcome, describeSeverity, findCause } from './summary.js';
-import type { CheckTextOptions } from './summary-text.js';
-import { formatTraceReport } from './summary-text.js';
 
 export type { CheckTextOptions };
 

@@ -2,11 +2,12 @@
  * Looks up the trace events around a finding. For a replicated log, the checker retains only the
  * events of slots that have findings.
  */
+
 import { findFirstIndex } from '../../../model/util/lists.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { loggedEventOf } from '../../trace/logged-event.js';
+import type { Trace, TracedEvent } from '../../trace/trace.js';
 
 /**
  * Returns the trace that holds the events to which a finding refers. This is the trace of the

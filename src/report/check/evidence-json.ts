@@ -1,15 +1,16 @@
 /** The `evidence` field of a verdict in JSON output; see docs/reference/json.md. */
-import type { CheckResult } from '../../check/pipeline.js';
+
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { traceOfFinding } from './event-lookup.js';
 import {
   describeCoverage,
   describeAssumption,
   describeBlindSpots,
   describeGap,
 } from './evidence.js';
-import { traceOfFinding } from './event-lookup.js';
-import { inputPlace } from './places.js';
 import { passedOverJson } from './passed-over.js';
+import { inputPlace } from './places.js';
 
 const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
   ...blindSpot,

@@ -3,10 +3,12 @@
  * coverage, the assumptions and any missing data. The text, XML, Markdown and HTML formats share
  * these rows.
  */
+
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { EvidenceNote } from './evidence.js';
+import { historyProvenanceOf } from '../../trace/provenance.js';
 import {
+  type EvidenceNote,
   describeBlindSpots,
   describeCoverage,
   describeAssumption,
@@ -17,12 +19,11 @@ import {
   ruleCoverageOf,
 } from './evidence.js';
 import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
-import { commonFolder, inputFilesOf } from './places.js';
-import { findObservedFailure } from './safety-failure.js';
 import { describePassedOver } from './passed-over.js';
-import { historyProvenanceOf } from '../../trace/provenance.js';
+import { commonFolder, inputFilesOf } from './places.js';
 import { describeUntestedRecovery } from './recovery.js';
 import { hasFixedLogging } from './remedies.js';
+import { findObservedFailure } from './safety-failure.js';
 import { unsearchedReason, unsearchedRemedy } from './unsearched.js';
 
 /** The label that reports print before each kind of row. */

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import type { Assumption, BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
-import type { Assumption, BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import { githubReporter } from '../formats/check-github.js';
 import { htmlReporter } from '../formats/check-html.js';
 import { junitReporter } from '../formats/check-junit.js';
-import { textReporter } from '../formats/check-text.js';
-import { sarifReporter } from '../formats/check-sarif.js';
-import { parseXmlElements } from '../formats/testing/xml-elements.js';
 import type { CheckReporter } from '../formats/check-reporter.js';
+import { sarifReporter } from '../formats/check-sarif.js';
+import { textReporter } from '../formats/check-text.js';
 import type { InputSummary } from '../formats/inputs.js';
+import { parseXmlElements } from '../formats/testing/xml-elements.js';
 import { checkJson, describeCheck, describeVerdict } from './check-report.js';
 import { describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
 

@@ -3,9 +3,10 @@
  * it contradicts, the messages that triggered those events, and the latest events of the nodes
  * involved.
  */
+
 import type { Finding } from '../../check/rules/finding.js';
-import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
+import { ballotOrder } from '../../trace/wire/ballots.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { asQuoted, indexOfLine, latestEventsOfNode, tracedEventAt } from './event-lookup.js';

@@ -2,13 +2,18 @@
  * Formats the safety impact of a rule violation (whether it can lead to a failure such as two
  * chosen values), as text and as JSON.
  */
-import type { CheckResult } from '../../check/pipeline.js';
+
+import { plural } from '../../base/base.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
+import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { WholeLogImpact } from '../../check/types/result.js';
-import { plural } from '../../base/base.js';
-import type { StepDescription } from '../text/run.js';
-import { describeRun, describeRunSteps, formatNumberedSteps } from '../text/run.js';
+import {
+  type StepDescription,
+  describeRun,
+  describeRunSteps,
+  formatNumberedSteps,
+} from '../text/run.js';
 import { describeWholeLogSteps } from '../text/whole-log-run.js';
 import { checkWordingOf } from './profiles.js';
 import { raiseLimit } from './remedies.js';

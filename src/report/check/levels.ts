@@ -1,7 +1,7 @@
 /** Decides which findings the CI formats show as errors. */
+
 import type { SeverityRank } from '../../../model/rules/rules.js';
-import type { Outcome } from '../../base/exit-code.js';
-import { isFailure } from '../../base/exit-code.js';
+import { type Outcome, isFailure } from '../../base/exit-code.js';
 
 /** Error, warning or note. Only a finding that causes exit code 1 is an error. */
 export type Level = 0 | 1 | 2;

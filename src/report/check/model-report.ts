@@ -1,21 +1,22 @@
 /** Words the result of checking a run against the user's node model, once for all output formats. */
+
 import { displayOf } from '../../../model/nodes/text.js';
 import { groupBy } from '../../../model/util/lists.js';
 import { count, plural } from '../../base/base.js';
+import { LOOKAHEAD_LINES } from '../../check/node-model/pending-lines.js';
 import type {
   GroupCoverage,
   ModelCheckResult,
   ModelEvent,
   ModelMismatch,
 } from '../../check/node-model/types.js';
-import { LOOKAHEAD_LINES } from '../../check/node-model/pending-lines.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
+import { MISMATCH_TEXTS } from '../text/runner-findings.js';
 import type { TraceIdentity } from './check-report.js';
 import type { Level } from './levels.js';
 import type { TraceOutcome } from './problems.js';
 import { formatLabel, joinParagraphs, wrapAfter } from './summary-text.js';
-import { MISMATCH_TEXTS } from '../text/runner-findings.js';
 
 export interface CheckedModelRun {
   readonly name: string;

@@ -1,4 +1,5 @@
 /** Describes the lines that the checker read but did not judge, as text and as JSON. */
+
 import { count } from '../../base/base.js';
 import type { PassedOver, PassOverReason } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';

@@ -2,12 +2,12 @@
  * Resolves trace lines to their file and line number in the input, and formats those locations for
  * messages.
  */
-import type { CheckResult } from '../../check/pipeline.js';
-import type { WaitChain } from '../../check/ordering/linearize.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import type { Trace } from '../../trace/trace.js';
+
 import { plural } from '../../base/base.js';
-import { positionInTrace } from '../../trace/trace.js';
+import type { WaitChain } from '../../check/ordering/linearize.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import { type Trace, positionInTrace } from '../../trace/trace.js';
 import { eventAt } from './event-lookup.js';
 
 export const isMapped = ({ header }: Trace): boolean =>

@@ -3,25 +3,24 @@
  * input. A problem is a rule violation, a reason for an inconclusive verdict, or a warning that
  * `--strict` turns into an error.
  */
+
 import { severityRankOf } from '../../../model/rules/rules.js';
 import type { Outcome } from '../../base/exit-code.js';
-import type { CheckResult } from '../../check/pipeline.js';
-import { isUntested } from '../../check/verdict.js';
-import type { Finding } from '../../check/rules/finding.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { isInternalError } from '../../trace/parse/errors.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isUntested } from '../../check/verdict.js';
+import { type SourcePosition, isInternalError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { toReportLine } from '../text/terminal.js';
 import { describeVerdict } from './check-report.js';
-import { describeGap } from './evidence.js';
-import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
 import { traceOfFinding } from './event-lookup.js';
-import type { Level } from './levels.js';
-import { levelsFor } from './levels.js';
+import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
+import { describeGap } from './evidence.js';
+import { type Level, levelsFor } from './levels.js';
 import { headerPlace, inputPlace } from './places.js';
-import { summarizeTrace } from './summary.js';
 import { violationLines } from './summary-text.js';
+import { summarizeTrace } from './summary.js';
 import { summarizeViolation } from './violation.js';
 
 export interface Problem {

@@ -2,6 +2,7 @@
  * Tells whether a trace tested a new leader's recovery of earlier votes. A run with one stable
  * leader passes whatever that code does, so its report must say so.
  */
+
 import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceNote } from './evidence.js';
 import { checkWordingOf } from './profiles.js';

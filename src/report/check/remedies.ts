@@ -3,8 +3,8 @@
  * undefined if the user could not follow it. conformance/self-tests/erasure/advice.ts follows the
  * printed remedies, and tests that they work.
  */
-import type { LimitName } from '../../check/evidence/limits.js';
-import { raiseLimitHint } from '../../check/evidence/limits.js';
+
+import { type LimitName, raiseLimitHint } from '../../check/evidence/limits.js';
 import type { BlindSpot } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { provenanceOf } from '../../trace/provenance.js';

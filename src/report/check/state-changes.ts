@@ -1,11 +1,11 @@
 /**
  * Replays a trace through the checker to capture the node states before and after selected lines.
  */
+
 import { showVote } from '../../../model/types.js';
-import type { CheckerContext } from '../../check/rules/context.js';
-import { createCheckerContext } from '../../check/rules/context.js';
-import { compileTrace } from '../../check/rules/compile.js';
 import { checkEvent } from '../../check/rules/check-event.js';
+import { compileTrace } from '../../check/rules/compile.js';
+import { type CheckerContext, createCheckerContext } from '../../check/rules/context.js';
 import type { Trace } from '../../trace/trace.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
 import { eventAt } from './event-lookup.js';

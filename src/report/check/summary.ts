@@ -2,23 +2,26 @@
  * Decides what a report says about one trace, and in which order. The text, JUnit and HTML formats
  * render this summary; the JSON, SARIF and GitHub formats quote its parts.
  */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { Finding } from '../../check/rules/finding.js';
-import { firstOfEachRule, isSafetyFinding } from '../../check/rules/finding.js';
+import { type Finding, firstOfEachRule, isSafetyFinding } from '../../check/rules/finding.js';
 import { historyProvenanceOf } from '../../trace/provenance.js';
 import { slotSuffix } from '../text/event.js';
+import { describeJumps } from '../text/replica-jumps.js';
 import { findConflictingValues } from './agreement.js';
 import { describeCoverage, formatList } from './evidence.js';
-import type { ConsequenceSummary } from './impact.js';
-import { findingWithImpact, summarizeImpact, unknownImpactReason } from './impact.js';
+import {
+  type ConsequenceSummary,
+  findingWithImpact,
+  summarizeImpact,
+  unknownImpactReason,
+} from './impact.js';
 import { formatTraceName } from './places.js';
 import { describeSafetyFailure, findObservedFailure } from './safety-failure.js';
-import type { ViolationSummary } from './violation.js';
-import { findingLabel, summarizeViolation } from './violation.js';
-import { describeJumps } from '../text/replica-jumps.js';
 import { summarizeUsedQuorums } from './used-quorums.js';
+import { type ViolationSummary, findingLabel, summarizeViolation } from './violation.js';
 
 export interface TraceSummary {
   readonly verdict: Verdict;

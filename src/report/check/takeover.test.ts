@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../check/pipeline.js';
-import { checkTrace } from '../../check/pipeline.js';
+import { type CheckResult, checkTrace } from '../../check/pipeline.js';
 import { withSlips } from '../../check/slips/slips.js';
 import { logHeader } from '../../trace-generator/headers.js';
 import { validateEvent, validateHeader } from '../../trace/wire/validate.js';

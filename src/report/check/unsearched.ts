@@ -1,4 +1,5 @@
 /** Says why slots were not searched for unlogged events, and whether a higher limit would help. */
+
 import type { CheckResult, UnsearchedCause } from '../../check/types/result.js';
 import { raiseLimit } from './remedies.js';
 

@@ -1,4 +1,5 @@
 /** Describes the sets of acceptors that served as quorums, although the trace declares others. */
+
 import type { UsedQuorums } from '../../check/diagnosis/used-quorums.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { slotSuffix } from '../text/event.js';

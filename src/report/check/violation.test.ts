@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkNodeTraces } from '../../check/pipeline.js';
-import type { CheckResult } from '../../check/pipeline.js';
+import { checkNodeTraces, type CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
 import { sampleOf } from '../../testing/sample.js';
 import { buildHeader, buildTrace } from '../../testing/traces.js';

@@ -1,4 +1,5 @@
 /** Summarises one violation: the rule, the expected and actual behaviour, and the events that show it. */
+
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';

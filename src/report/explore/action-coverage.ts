@@ -1,10 +1,11 @@
 /** Reports how often each action or handler had an effect, and warns of those that never did. */
+
 import { count } from '../../base/base.js';
 import type { Coverage, CoverageRow } from '../../engine/general/coverage/coverage.js';
-import type { ExploreReport } from './explore-report.js';
-import { fieldLines, listLines } from './layout.js';
 import type { MissingField } from '../../engine/general/fields/missing-fields.js';
 import { ENTRY } from '../../engine/general/fields/place.js';
+import type { ExploreReport } from './explore-report.js';
+import { fieldLines, listLines } from './layout.js';
 
 /** Without `--verbose`, longer lists are cut. */
 const MAX_LISTED_ROWS = 24;

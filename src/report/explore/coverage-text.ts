@@ -1,17 +1,15 @@
 /** The lines of an `explore` report that say what was checked, and what was not. */
+
 import { count, plural } from '../../base/base.js';
 import type { ActionCounts } from '../../engine/paxos/bfs/search.js';
+import { type AppliedReductions, IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import type { StopReason } from '../../engine/search-limits.js';
-import type { AppliedReductions } from '../../engine/paxos/space/reduce.js';
-import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
-import type {
-  ExploreReport,
-  PropertyOutcome,
-  SearchFacts,
-  SearchReport,
-  WalkReport,
-} from './explore-report.js';
 import {
+  type ExploreReport,
+  type PropertyOutcome,
+  type SearchFacts,
+  type SearchReport,
+  type WalkReport,
   describeCoverage,
   hasInvariant,
   LIMIT_DESCRIPTIONS,

@@ -2,17 +2,21 @@
  * Builds the output of `paxcheck explain`: why an invariant holds, which rules it depends on, what
  * fails without each rule, and which checks support it.
  */
-import { CONSENSUS_INVARIANTS } from '../../../model/refinement/consensus.js';
-import { DERIVATION, LEVELS, RULES_BEHIND } from '../../../model/properties/derivation.js';
-import type { DerivationStep } from '../../../model/properties/derivation.js';
-import { PROPERTIES } from '../../../model/properties/invariants.js';
+
 import { KNOWN_LENGTHS, knownCounterexample } from '../../../model/mutants/known-lengths.js';
-import type { KnownLength } from '../../../model/mutants/mutant.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
+import type { KnownLength, Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
+import {
+  DERIVATION,
+  LEVELS,
+  RULES_BEHIND,
+  type DerivationStep,
+} from '../../../model/properties/derivation.js';
+import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { PropertyDescription } from '../../../model/properties/properties.js';
-import { ruleNamed } from '../../../model/rules/rules.js';
+import { CONSENSUS_INVARIANTS } from '../../../model/refinement/consensus.js';
 import { VOTING_INVARIANTS } from '../../../model/refinement/voting.js';
+import { ruleNamed } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import { obligationsOf } from '../../prove/obligations.js';
 import { systemNamed } from '../../prove/system/variants.js';

@@ -1,10 +1,14 @@
 /** Builds the output of `paxcheck explain` for an id that a report prints. */
+
 import { RULES_BEHIND } from '../../../model/properties/derivation.js';
-import type { FindingKind } from '../../../model/rules/finding-kinds.js';
-import { EVIDENCE_KINDS, FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
-import { RUNNER_FINDINGS } from '../text/runner-findings.js';
 import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
+import {
+  type FindingKind,
+  EVIDENCE_KINDS,
+  FAILURE_KINDS,
+} from '../../../model/rules/finding-kinds.js';
 import { isRuleId, RULE_GUIDES } from '../text/rule-guides.js';
+import { RUNNER_FINDINGS } from '../text/runner-findings.js';
 import { wrapLine } from '../text/terminal.js';
 
 export interface ReportTopic extends FindingKind {

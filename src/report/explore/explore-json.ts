@@ -1,14 +1,13 @@
 /** Formats the result of `paxcheck explore` as JSON (see docs/reference/json.md). */
+
 import { omitUndefined } from '../../base/objects.js';
 import { coverageWarnings } from './action-coverage.js';
-import type {
-  AnyRun,
-  ExploreReport,
-  PropertyOutcome,
-  SearchReport,
-  WalkReport,
-} from './explore-report.js';
 import {
+  type AnyRun,
+  type ExploreReport,
+  type PropertyOutcome,
+  type SearchReport,
+  type WalkReport,
   describeCoverage,
   describeOutcome,
   outDegreeStatistics,

@@ -2,16 +2,17 @@
  * The result of `paxcheck explore`, from either model checker, and the sentences that summarize it.
  * explore-text.ts and explore-json.ts format the result.
  */
+
 import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import type { StopReason } from '../../engine/search-limits.js';
 import type { Coverage, CoverageRow } from '../../engine/general/coverage/coverage.js';
-import type { Exploration } from '../../engine/paxos/engine.js';
-import type { ProtocolSearchResult } from '../../engine/general/types.js';
-import type { WalkPropertyResult, WalkResult } from '../../engine/paxos/walk/random-walk.js';
-import type { WalkCounts } from '../../engine/general/random/walk-loop.js';
 import type { MissingField } from '../../engine/general/fields/missing-fields.js';
+import type { WalkCounts } from '../../engine/general/random/walk-loop.js';
+import type { ProtocolSearchResult } from '../../engine/general/types.js';
+import type { Exploration } from '../../engine/paxos/engine.js';
+import type { WalkPropertyResult, WalkResult } from '../../engine/paxos/walk/random-walk.js';
+import type { StopReason } from '../../engine/search-limits.js';
 
 /** A run in the representation of either model checker. */
 export interface AnyRun {

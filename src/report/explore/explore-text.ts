@@ -1,4 +1,5 @@
 /** Formats the result of `paxcheck explore` as text. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import { toPrintable } from '../../trace/parse/show.js';
@@ -6,14 +7,12 @@ import { indent } from '../text/lines.js';
 import { escapeWorkflowCommands } from '../text/terminal.js';
 import { actionCoverageLines, coverageWarnings, missingFieldCaveat } from './action-coverage.js';
 import { coverageLines, isSkippedByReduction, statisticsLines } from './coverage-text.js';
-import type {
-  AnyRun,
-  ExploreReport,
-  ModelDescription,
-  PropertyOutcome,
-  Violation,
-} from './explore-report.js';
 import {
+  type AnyRun,
+  type ExploreReport,
+  type ModelDescription,
+  type PropertyOutcome,
+  type Violation,
   describeOutcome,
   formatExploredLength,
   reportedViolationOf,

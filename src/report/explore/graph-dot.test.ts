@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { synod } from '../../../model/synod.js';
-import type { Synod } from '../../../model/synod.js';
-import type { StateGraph } from '../../engine/paxos/state-graph.js';
-import { buildStateGraph } from '../../engine/paxos/state-graph.js';
+import { synod, type Synod } from '../../../model/synod.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { type StateGraph, buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { graphDot, quoteDotString } from './graph-export.js';
 import { describeSynodGraph } from './synod-graph.js';
 import { formatActionLabel } from './synod-model.js';

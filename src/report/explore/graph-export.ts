@@ -1,4 +1,5 @@
 /** Exports the state graph of any model, in Graphviz DOT format or as NDJSON. */
+
 import type { Graph, GraphState } from '../../engine/general/explicit-graph.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { toPrintableJson } from '../text/terminal.js';

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
-import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { graphNdjson } from './graph-export.js';
 import { describeSynodGraph } from './synod-graph.js';
 

@@ -1,4 +1,5 @@
 /** The layout that the text reports of `explore`, `live` and `prove` share. */
+
 import { wrapLine } from '../text/terminal.js';
 
 const REPORT_WIDTH = 80;

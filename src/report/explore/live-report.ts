@@ -1,11 +1,12 @@
 /** Formats the result of `paxcheck live`, as text and as JSON. */
+
 import type { Duel, DuelAction } from '../../../model/liveness/dueling-leaders.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { formatAcceptors, membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
+import { count, plural } from '../../base/base.js';
 import type { DuelEdge } from '../../engine/paxos/liveness/duel-graph.js';
 import type { PartialLiveness } from '../../engine/paxos/liveness/liveness.js';
-import { count, plural } from '../../base/base.js';
 import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
 
 export interface LiveReport {

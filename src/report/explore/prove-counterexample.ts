@@ -2,17 +2,16 @@
  * Describes a counterexample to a proof obligation in terms of the Paxos model: the state before
  * the transition, the transition, and the violated invariant clause.
  */
+
 import type { AcceptorState } from '../../../model/acceptor.js';
-import type { Acceptor, Cluster } from '../../../model/synod.js';
+import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { membersOf } from '../../../model/quorum.js';
-import { namesOf } from '../../../model/names.js';
-import type { Names } from '../../../model/types.js';
-import { PLAIN_NAMES, showVote } from '../../../model/types.js';
+import type { Acceptor, Cluster } from '../../../model/synod.js';
+import { type Names, PLAIN_NAMES, showVote } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
 import type { Counterexample } from '../../prove/counterexample.js';
-import type { Sort } from '../../prove/formula/formula.js';
-import { show } from '../../prove/formula/formula.js';
+import { type Sort, show } from '../../prove/formula/formula.js';
 import { elementsOf } from '../../prove/formula/ground.js';
 import type { ObligationResult } from '../../prove/prove.js';
 import { atomsOf, clusterOf, splitUniversalPrefix } from '../../prove/system/structure.js';

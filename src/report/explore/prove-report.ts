@@ -1,7 +1,8 @@
 /** Formats the result of `paxcheck prove`, as text and as JSON. */
+
 import { knownCounterexample } from '../../../model/mutants/known-lengths.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
 import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { plural } from '../../base/base.js';

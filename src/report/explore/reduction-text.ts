@@ -1,7 +1,8 @@
 /** What the reports say about making a search smaller. */
-import { showText } from '../../trace/parse/show.js';
+
 import { count } from '../../base/base.js';
 import type { MessageReduction, WidestPart } from '../../engine/general/types.js';
+import { showText } from '../../trace/parse/show.js';
 import type { SearchReport } from './explore-report.js';
 import { fieldLines } from './layout.js';
 

@@ -2,14 +2,19 @@
  * Describes the state graph of a `Synod` for export. A drawn state shows the sent messages and each
  * acceptor's latest promise and vote.
  */
+
 import { highestPromise, highestVote } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import { safetyPropertyNames } from '../../../model/properties/invariants.js';
-import type { Acceptor, Action, Cluster, Synod } from '../../../model/synod.js';
-import { messageHistoryOf } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
-import { NO_BALLOT, PLAIN_NAMES } from '../../../model/types.js';
+import {
+  type Acceptor,
+  type Action,
+  type Cluster,
+  type Synod,
+  messageHistoryOf,
+} from '../../../model/synod.js';
+import { type Names, NO_BALLOT, PLAIN_NAMES } from '../../../model/types.js';
 import type { GraphState } from '../../engine/general/explicit-graph.js';
 import type { StateGraph } from '../../engine/paxos/state-graph.js';
 import { wordingOf } from '../text/profiles.js';

@@ -1,10 +1,10 @@
 /** Describes a `Synod`, the model of the Paxos-specific model checker, for the reports. */
+
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { propertyNamed, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Action, Synod } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+import { type Names, PLAIN_NAMES } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
 import { joinWithAnd } from '../../base/join-with-and.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';

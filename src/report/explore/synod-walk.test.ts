@@ -10,8 +10,7 @@ import { walk } from '../../engine/testing/walk.js';
 import { sampleOf } from '../../testing/sample.js';
 import { exploreJson } from './explore-json.js';
 import { describeExploration } from './explore-text.js';
-import type { SynodWalks } from './synod-walk.js';
-import { synodWalkReport } from './synod-walk.js';
+import { type SynodWalks, synodWalkReport } from './synod-walk.js';
 
 function reportOf(id: string | undefined, options: SynodWalks['options'], quorums?: string) {
   const mutant = id === undefined ? undefined : mutantNamed(id)!;

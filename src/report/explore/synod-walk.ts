@@ -1,11 +1,12 @@
 /** Converts the random walks of a `Synod` into a report. */
+
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Synod } from '../../../model/synod.js';
+import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { WalkResult } from '../../engine/paxos/walk/random-walk.js';
-import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import { wordingOf } from '../text/profiles.js';
 import type { WalkReport } from './explore-report.js';
 import { countClientValues, formatActionLabel, synodModel } from './synod-model.js';

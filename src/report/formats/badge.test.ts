@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { SubjectReport } from './subject-report.js';
 import { badgeFormat } from './badge.js';
+import type { SubjectReport } from './subject-report.js';
 
 const reportOf = (overrides: Partial<SubjectReport>): SubjectReport => ({
   name: 'mine',

@@ -1,9 +1,9 @@
 /** Renders a `drive` verdict as a README badge, either as SVG or as JSON for a badge service. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import { isFailure } from '../../base/exit-code.js';
 import type { SubjectFormat } from './subject-formats.js';
-import type { SubjectReport } from './subject-report.js';
-import { outcomeOfSubject, programNounOf } from './subject-report.js';
+import { type SubjectReport, outcomeOfSubject, programNounOf } from './subject-report.js';
 import { escapeXmlText } from './xml.js';
 
 /**

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
 import { storedCorpus } from '../../testing/stored.nodejs.js';
 import { traceError } from '../../trace/parse/errors.js';
+import { describeCheck } from '../check/check-report.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
-import { describeCheck } from '../check/check-report.js';
 import type { CheckReporter } from './check-reporter.js';
-import { parseXmlElements, unescapeXml } from './testing/xml-elements.js';
 import { sarifReporter } from './check-sarif.js';
+import { parseXmlElements, unescapeXml } from './testing/xml-elements.js';
 
 const violatingTraces = storedCorpus(({ file }) => file.startsWith('rejected/rule-'))
   .map(([, trace]) => trace)

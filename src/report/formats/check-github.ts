@@ -1,29 +1,29 @@
 /** Reports `check` findings as GitHub Actions annotations and a step summary. */
-import type { Verdict } from '../../../model/rules/rules.js';
-import { VERDICTS } from '../../../model/rules/rules.js';
+
+import { type Verdict, VERDICTS } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import type { ErrorStatus } from '../check/problems.js';
+import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
+import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
+import { headerPlace } from '../check/places.js';
 import {
+  type ErrorStatus,
   errorStatusOf,
   placeOfProblem,
   listProblems,
   listStrictErrors,
 } from '../check/problems.js';
-import type { CheckReporter, FragmentReporter } from './check-reporter.js';
-import { reportInFragments } from './check-reporter.js';
-import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
-import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
-import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
-import { headerPlace } from '../check/places.js';
-import type { Annotation, SummaryRow } from './github-actions.js';
+import { type CheckReporter, type FragmentReporter, reportInFragments } from './check-reporter.js';
 import {
+  type Annotation,
+  type SummaryRow,
   createAnnotation,
   escapeMarkdownCell,
   selectAnnotations,
   summaryTable,
 } from './github-actions.js';
+import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 
 interface TraceFragment {
   readonly annotations: readonly Annotation[];

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
-import { check, checkNodeTraces } from '../../check/testing/harness.js';
-import { checkMultiPaxos } from '../../check/testing/harness.js';
+import { check, checkNodeTraces, checkMultiPaxos } from '../../check/testing/harness.js';
 import { storedCorpus } from '../../testing/stored.nodejs.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import { traceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { htmlReporter } from './check-html.js';
 import { describeCheck, describeVerdict } from '../check/check-report.js';
+import { htmlReporter } from './check-html.js';
 
 interface Element {
   readonly name: string;

@@ -3,25 +3,25 @@
  * only the traces with the most severe verdicts get a detailed section, and the summary table has a
  * row limit.
  */
+
 import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { positionInTrace } from '../../trace/trace.js';
-import type { CheckReporter } from './check-reporter.js';
-import { errorStatusOf, listStrictErrors } from '../check/problems.js';
 import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { formatTraceName, inputFilesOf } from '../check/places.js';
+import { errorStatusOf, listStrictErrors } from '../check/problems.js';
 import { findObservedFailure } from '../check/safety-failure.js';
-import { causeKeyOf } from '../check/summary.js';
 import type { NextCommand } from '../check/summary-text.js';
-import { omissionRows, readRows } from './input-rows.js';
+import { causeKeyOf } from '../check/summary.js';
 import { evidenceList } from '../html/html-evidence.js';
 import { renderHtmlPage } from '../html/html-page.js';
 import { errorSection, strictErrorSection, traceSection } from '../html/html-trace.js';
-import type { Html } from '../html/html.js';
-import { html, EMPTY_HTML, preformatted } from '../html/html.js';
+import { type Html, html, EMPTY_HTML, preformatted } from '../html/html.js';
+import type { CheckReporter } from './check-reporter.js';
+import { omissionRows, readRows } from './input-rows.js';
 
 const MAX_DETAILED_TRACES = 40;
 /**

@@ -1,10 +1,10 @@
 /** Reports each `check` verdict as a JSON line, as soon as the verdict is known. */
+
 import type { TraceError } from '../../trace/parse/errors.js';
-import { strictErrorJson } from '../check/problems.js';
 import { checkJson } from '../check/check-report.js';
+import { strictErrorJson } from '../check/problems.js';
 import { toPrintableJson } from '../text/terminal.js';
-import type { CheckReporter, Print } from './check-reporter.js';
-import { reportInFragments } from './check-reporter.js';
+import { type CheckReporter, type Print, reportInFragments } from './check-reporter.js';
 
 export const jsonReporter = (print: Print): CheckReporter => ({
   ...reportInFragments<string>({

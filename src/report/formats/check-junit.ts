@@ -2,19 +2,16 @@
  * Reports `check` verdicts as JUnit XML, with one test case per trace and the full diagnosis in
  * each failure.
  */
-import type { TraceError } from '../../trace/parse/errors.js';
-import { describeError } from '../../trace/parse/errors.js';
+
+import { type TraceError, describeError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import type { Trace } from '../../trace/trace.js';
-import { positionInTrace } from '../../trace/trace.js';
-import { formatStrictError, listStrictErrors, outcomeOfTrace } from '../check/problems.js';
-import type { CheckReporter } from './check-reporter.js';
-import { reportInFragments } from './check-reporter.js';
+import { type Trace, positionInTrace } from '../../trace/trace.js';
 import { describeCheck, describeVerdict } from '../check/check-report.js';
 import { formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
+import { formatStrictError, listStrictErrors, outcomeOfTrace } from '../check/problems.js';
+import { type CheckReporter, reportInFragments } from './check-reporter.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
-import type { TestCase } from './junit.js';
-import { formatJunit, problemOfVerdict } from './junit.js';
+import { type TestCase, formatJunit, problemOfVerdict } from './junit.js';
 
 const testCaseName = (trace: Trace): string =>
   `${trace.header.id ?? 'trace'} (line ${positionInTrace(trace, trace.headerLine).line})`;

@@ -5,9 +5,9 @@ import { eventOf } from '../../trace-generator/notation.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { strictErrorJson } from '../check/problems.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
-import { strictErrorJson } from '../check/problems.js';
 import { sarifReporter } from './check-sarif.js';
 
 const [header] = ruleEntries()[0]!.lines;

@@ -3,6 +3,7 @@
  * sequence. The `check-*.ts` files implement it for each output format. The formats of `paxcheck
  * drive` are in subject-formats.ts.
  */
+
 import type { CheckResult } from '../../check/pipeline.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';

@@ -1,18 +1,18 @@
 /** Reports `check` findings as SARIF 2.1.0, for code scanning tools. */
+
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { SourcePosition, TraceError } from '../../trace/parse/errors.js';
-import type { Problem } from '../check/problems.js';
-import { placeOfProblem, listProblems, listStrictErrors } from '../check/problems.js';
-import type { CheckReporter } from './check-reporter.js';
-import { reportInFragments } from './check-reporter.js';
-import { describeEvent } from '../text/event.js';
 import { eventAt } from '../check/event-lookup.js';
 import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
-import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace, inputPlace } from '../check/places.js';
-import type { SarifNotification, SarifResult } from './sarif.js';
+import { type Problem, placeOfProblem, listProblems, listStrictErrors } from '../check/problems.js';
+import { describeEvent } from '../text/event.js';
+import { type CheckReporter, reportInFragments } from './check-reporter.js';
+import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import {
+  type SarifNotification,
+  type SarifResult,
   SARIF_LEVELS,
   sarifLocation,
   sarifMessage,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Assumption } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
 import { buildHeader, buildTrace } from '../../testing/traces.js';
@@ -10,9 +11,7 @@ import { jsonReporter } from './check-json.js';
 import { junitReporter } from './check-junit.js';
 import type { CheckReporter, Print } from './check-reporter.js';
 import { sarifReporter } from './check-sarif.js';
-import type { TextReporterOptions } from './check-text.js';
-import { textReporter } from './check-text.js';
-import type { Assumption } from '../../check/evidence/types.js';
+import { type TextReporterOptions, textReporter } from './check-text.js';
 
 const entries = ruleEntries();
 

@@ -4,10 +4,9 @@ import { traceError } from '../../trace/parse/errors.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
 import { sarifReporter } from './check-sarif.js';
-import { SARIF_LEVELS, MAX_RESULTS, formatSarif } from './sarif.js';
-import type { SarifResult } from './sarif.js';
-import { pathToUri } from './uri.js';
 import { MAX_SUMMARY_BYTES, summaryTable } from './github-actions.js';
+import { SARIF_LEVELS, MAX_RESULTS, formatSarif, type SarifResult } from './sarif.js';
+import { pathToUri } from './uri.js';
 
 const emptyFileError = (file: string, line?: number) =>
   traceError(

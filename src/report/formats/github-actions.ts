@@ -1,7 +1,8 @@
 /** Builds GitHub Actions annotations and the Markdown step summary. */
+
 import { count } from '../../base/base.js';
-import { escapeControls } from '../../trace/parse/show.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
+import { escapeControls } from '../../trace/parse/show.js';
 import type { Level } from '../check/levels.js';
 
 /**

@@ -1,10 +1,10 @@
 /** Builds the report rows that list the files that a `check` run read or skipped. */
+
 import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
-import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
+import { type EvidenceRow, formatFileList, labelNotes } from '../check/evidence-rows.js';
 import type { EvidenceNote } from '../check/evidence.js';
-import type { EvidenceRow } from '../check/evidence-rows.js';
-import { formatFileList, labelNotes } from '../check/evidence-rows.js';
+import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
 
 function describeReadMode(file: ReadFile): string {
   switch (file.as) {

@@ -1,7 +1,7 @@
 /** Writes JUnit XML, for `check` and `drive`. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { Outcome } from '../../base/exit-code.js';
-import { isFailure } from '../../base/exit-code.js';
+import { type Outcome, isFailure } from '../../base/exit-code.js';
 import { escapeXmlAttribute, escapeXmlText } from './xml.js';
 
 export interface TestCase {

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
-import { registerEntries } from '../../trace-generator/register-entries.js';
+import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import { storedCorpus, traceIn } from '../../testing/stored.nodejs.js';
-import type { Trace } from '../../trace/trace.js';
-import { positionInTrace } from '../../trace/trace.js';
+import { registerEntries } from '../../trace-generator/register-entries.js';
+import { type Trace, positionInTrace } from '../../trace/trace.js';
 import { checkJson, describeCheck } from '../check/check-report.js';
 import { eventAt, traceOfFinding } from '../check/event-lookup.js';
 import { buildFindingChart } from '../check/finding-chart.js';

@@ -2,15 +2,21 @@
  * Builds SARIF 2.1.0 reports that satisfy both the standard and the stricter requirements of GitHub
  * code scanning.
  */
+
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { LINEARIZABILITY_RULE, severityRankOf, RULES } from '../../../model/rules/rules.js';
+import {
+  LINEARIZABILITY_RULE,
+  severityRankOf,
+  RULES,
+  type SeverityRank,
+  type Severity,
+} from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
-import type { SeverityRank, Severity } from '../../../model/rules/rules.js';
-import type { SourcePosition } from '../../trace/parse/errors.js';
-import { toPrintableJson } from '../text/terminal.js';
 import { count, plural } from '../../base/base.js';
-import { pathToUri } from './uri.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
 import { escapeControls } from '../../trace/parse/show.js';
+import { toPrintableJson } from '../text/terminal.js';
+import { pathToUri } from './uri.js';
 
 export const SARIF_LEVELS: Readonly<Record<SeverityRank, string>> = ['error', 'warning', 'note'];
 

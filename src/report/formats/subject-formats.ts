@@ -1,29 +1,34 @@
 /** Formats the result of `paxcheck drive` as JUnit XML, SARIF, GitHub annotations or HTML. */
+
 import { isFailure } from '../../base/exit-code.js';
 import type { Level } from '../check/levels.js';
 import { renderHtmlPage } from '../html/html-page.js';
-import type { Html } from '../html/html.js';
-import { html, EMPTY_HTML, preformatted } from '../html/html.js';
+import { type Html, html, EMPTY_HTML, preformatted } from '../html/html.js';
 import { titledList } from '../text/lines.js';
-import type { SubjectFailure, SubjectReport } from './subject-report.js';
 import {
+  type SummaryRow,
+  createAnnotation,
+  escapeMarkdownCell,
+  selectAnnotations,
+  summaryTable,
+} from './github-actions.js';
+import { type TestCase, formatJunit, problemOfVerdict } from './junit.js';
+import {
+  type SarifResult,
+  SARIF_LEVELS,
+  sarifLocation,
+  sarifMessage,
+  formatSarif,
+} from './sarif.js';
+import {
+  type SubjectFailure,
+  type SubjectReport,
   describeUnexcusedGap,
   findingLevels,
   formatSubjectFinding,
   outcomeOfSubject,
   programNounOf,
 } from './subject-report.js';
-import type { SarifResult } from './sarif.js';
-import { SARIF_LEVELS, sarifLocation, sarifMessage, formatSarif } from './sarif.js';
-import type { SummaryRow } from './github-actions.js';
-import {
-  createAnnotation,
-  escapeMarkdownCell,
-  selectAnnotations,
-  summaryTable,
-} from './github-actions.js';
-import type { TestCase } from './junit.js';
-import { formatJunit, problemOfVerdict } from './junit.js';
 
 /**
  * An output format of `paxcheck drive`, which renders either a completed run or an adapter failure.

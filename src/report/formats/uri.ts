@@ -1,4 +1,5 @@
 /** Converts file paths to URIs (RFC 3986). */
+
 import { replaceLoneSurrogates } from '../text/lines.js';
 
 /** Percent-encodes a path for use in a URI, including `?` and `#`, which would end the path. */

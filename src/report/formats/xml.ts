@@ -3,6 +3,7 @@
  * become U+FFFD. Text that GitHub Actions would execute as a workflow command is written with
  * character references.
  */
+
 import { escapeControls } from '../../trace/parse/show.js';
 
 export const escapeXmlText = (rawText: string): string =>

@@ -2,15 +2,15 @@
  * Renders a finding as an SVG sequence chart, with a lane per node, a row per event, and arrows
  * from messages to their replies.
  */
+
 import { plural } from '../../base/base.js';
-import type { Trace } from '../../trace/trace.js';
-import { formatShortPlace } from '../check/places.js';
-import { arrowPath } from './arrow.js';
-import { describeEvent } from '../text/event.js';
 import { truncateText } from '../../base/truncate-text.js';
-import type { Html } from './html.js';
-import { html, EMPTY_HTML } from './html.js';
+import type { Trace } from '../../trace/trace.js';
 import type { FindingChart, ChartRow } from '../check/finding-chart.js';
+import { formatShortPlace } from '../check/places.js';
+import { describeEvent } from '../text/event.js';
+import { arrowPath } from './arrow.js';
+import { type Html, html, EMPTY_HTML } from './html.js';
 
 const ROW_HEIGHT_PX = 30;
 const LANE_WIDTH_PX = 72;

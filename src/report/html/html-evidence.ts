@@ -2,10 +2,9 @@
  * Renders the part of the HTML report that explains what a verdict is based on, such as the files
  * read and any missing data.
  */
-import type { EvidenceRow } from '../check/evidence-rows.js';
-import { ROW_LABELS } from '../check/evidence-rows.js';
-import type { Html } from './html.js';
-import { html, EMPTY_HTML } from './html.js';
+
+import { type EvidenceRow, ROW_LABELS } from '../check/evidence-rows.js';
+import { type Html, html, EMPTY_HTML } from './html.js';
 
 export const evidenceList = (rows: readonly EvidenceRow[]): Html =>
   html`<dl>${rows.map(

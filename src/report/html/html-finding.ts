@@ -2,19 +2,19 @@
  * Renders the blocks of a trace's summary as HTML: each violation with its sequence chart and node
  * states, and the consequence.
  */
+
+import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { plural } from '../../base/base.js';
-import { formatShortPlace } from '../check/places.js';
-import type { ConsequenceSummary } from '../check/impact.js';
-import type { CitedEvent, ViolationSummary } from '../check/violation.js';
-import { renderChart } from './html-chart.js';
-import type { Html } from './html.js';
-import { html, EMPTY_HTML } from './html.js';
-import type { StateChange } from '../check/state-changes.js';
 import { traceOfFinding } from '../check/event-lookup.js';
-import type { StepDescription } from '../text/run.js';
 import { buildFindingChart } from '../check/finding-chart.js';
+import type { ConsequenceSummary } from '../check/impact.js';
+import { formatShortPlace } from '../check/places.js';
+import type { StateChange } from '../check/state-changes.js';
+import type { CitedEvent, ViolationSummary } from '../check/violation.js';
+import type { StepDescription } from '../text/run.js';
+import { renderChart } from './html-chart.js';
+import { type Html, html, EMPTY_HTML } from './html.js';
 
 const MAX_STEPS = 100;
 const MAX_NODES = 30;

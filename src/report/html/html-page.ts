@@ -1,8 +1,8 @@
 /** Renders a self-contained HTML page that has no scripts and makes no network requests. */
+
 import { createHash } from 'node:crypto';
 import { REPORT_STYLE } from './html-style.js';
-import type { HtmlContent, Html } from './html.js';
-import { html, verbatim } from './html.js';
+import { type HtmlContent, type Html, html, verbatim } from './html.js';
 
 export interface HtmlPage {
   /** The paxcheck version that generated the page. */

@@ -1,4 +1,5 @@
 /** The style sheet of the HTML report, for light and dark screens, phones and print. */
+
 import { PALETTE } from './palette.js';
 
 /**

@@ -1,24 +1,22 @@
 /** Renders the HTML report's section for a trace that does not conform or could not be parsed. */
+
+import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { errorStatusOf, listStrictErrors } from '../check/problems.js';
-import { describeOtherFindings, findOtherViolatedRules, summarizeTrace } from '../check/summary.js';
-import type { NextCommand } from '../check/summary-text.js';
-import type { ViolationSummary } from '../check/violation.js';
-import { summarizeViolation } from '../check/violation.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
+import { traceOfFinding } from '../check/event-lookup.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { formatLineReference, describeWaitChain } from '../check/places.js';
+import { errorStatusOf, listStrictErrors } from '../check/problems.js';
+import { type StateChange, stateChangesAt } from '../check/state-changes.js';
+import type { NextCommand } from '../check/summary-text.js';
+import { describeOtherFindings, findOtherViolatedRules, summarizeTrace } from '../check/summary.js';
+import { type ViolationSummary, summarizeViolation } from '../check/violation.js';
 import { evidenceList } from './html-evidence.js';
 import { consequenceSection, violationFigures, violationSection } from './html-finding.js';
-import type { HtmlContent, Html } from './html.js';
-import { html, EMPTY_HTML } from './html.js';
-import type { StateChange } from '../check/state-changes.js';
-import { stateChangesAt } from '../check/state-changes.js';
-import { traceOfFinding } from '../check/event-lookup.js';
-import { isMultiPaxos } from '../../trace/wire/profiles.js';
+import { type HtmlContent, type Html, html, EMPTY_HTML } from './html.js';
 
 const MAX_FINDINGS = 6;
 const MAX_LISTED_ITEMS = 10;

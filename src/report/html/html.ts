@@ -2,6 +2,7 @@
  * A template tag that builds HTML safely. Every interpolated value is escaped, unless the value is
  * itself markup built with this tag.
  */
+
 import { toPrintable } from '../../trace/parse/show.js';
 import { replaceLoneSurrogates } from '../text/lines.js';
 

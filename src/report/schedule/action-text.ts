@@ -1,4 +1,5 @@
 /** Formats the actions of a schedule and their messages. */
+
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../base/truncate-text.js';

@@ -1,4 +1,5 @@
 /** Formats the clocks of nodes that declare a bound on drift. */
+
 import type { RecordedStep, RunClocks } from '../../schedule/schedule.js';
 
 export const formatDrift = (drift: number): string => `${Number((100 * drift).toPrecision(12))}%`;

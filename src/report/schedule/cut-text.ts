@@ -1,8 +1,8 @@
 /** Says where a crash has cut a step, for the report and the page. */
+
 import { plural } from '../../base/base.js';
 import { truncateText } from '../../base/truncate-text.js';
-import type { NodeAction, RecordedStep } from '../../schedule/schedule.js';
-import { actingNode, cutOf } from '../../schedule/schedule.js';
+import { type NodeAction, type RecordedStep, actingNode, cutOf } from '../../schedule/schedule.js';
 
 const MAX_KEYS_CHARS = 200;
 

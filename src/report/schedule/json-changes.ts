@@ -1,4 +1,5 @@
 /** Finds the fields of a node's state that a step changed. */
+
 import { isObject } from '../../base/objects.js';
 
 export interface JsonChange {

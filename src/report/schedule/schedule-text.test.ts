@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { shortenMessage } from './action-text.js';
 import {
   isScheduleText,
   readRecordedSchedule,
   readSchedule,
   serializeSchedule,
 } from '../../schedule/schedule-file.js';
-import { describeSteps } from './schedule-text.js';
 import type { NodeAction, RecordedStep, Schedule } from '../../schedule/schedule.js';
+import { shortenMessage } from './action-text.js';
+import { describeSteps } from './schedule-text.js';
 
 describe('a shortened message from n1 to n2', () => {
   it.each([

@@ -1,4 +1,5 @@
 /** Formats the settings of a run. Their names and values come from the nodes. */
+
 import { stringifyExactJson } from '../../base/exact-json.js';
 import type { InitSettings } from '../../trace/wire/wire.js';
 

@@ -1,4 +1,5 @@
 /** Selects the rules that a text report counts and lists. The JSON keeps all of them. */
+
 import type { RuleId } from '../../../model/rules/rules.js';
 
 const SLOT_RULES: readonly string[] = [

@@ -1,4 +1,5 @@
 /** Describes a trace event in a few words, as in `a1 promise 2, no vote`. */
+
 import { shortenWithDigest, showText } from '../../trace/parse/show.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';

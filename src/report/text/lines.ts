@@ -1,4 +1,5 @@
 /** Small helpers for text reports: indentation, and numbered and bulleted lists. */
+
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);

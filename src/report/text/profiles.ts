@@ -3,6 +3,7 @@
  * instead of comparing profile names. The module imports only types, because it is bundled into the
  * teaching page.
  */
+
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { Names } from '../../../model/types.js';
 

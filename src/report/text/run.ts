@@ -1,12 +1,22 @@
 /** Describes a run of the model, with one line per action, for an 80-column terminal. */
-import type { Run } from '../../engine/paxos/counterexample/run.js';
+
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import type { Transition, Synod, Cluster } from '../../../model/synod.js';
-import { messageHistoryOf } from '../../../model/synod.js';
-import type { Names, Reply } from '../../../model/types.js';
-import { PLAIN_NAMES, showValueOf, showVote } from '../../../model/types.js';
+import {
+  type Transition,
+  type Synod,
+  type Cluster,
+  messageHistoryOf,
+} from '../../../model/synod.js';
+import {
+  type Names,
+  type Reply,
+  PLAIN_NAMES,
+  showValueOf,
+  showVote,
+} from '../../../model/types.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import { wordingOf } from './profiles.js';
 
 /**

@@ -1,4 +1,5 @@
 /** Explains the ids that the vector runners and `check --module` print, besides the rules of Paxos. */
+
 import type { FindingKind } from '../../../model/rules/finding-kinds.js';
 import type { ModelGap, ModelMismatch } from '../../check/node-model/types.js';
 

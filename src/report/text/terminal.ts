@@ -1,6 +1,7 @@
 /**
  * Prepares report lines for a terminal or CI log, by wrapping them and escaping workflow commands.
  */
+
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { escapeControls, toPrintable } from '../../trace/parse/show.js';
 

@@ -1,14 +1,20 @@
 /** Describes a run of the Raft-style (whole-log) model as text, with one line per step. */
-import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
-import { chosenLogIn, chosenLogs } from '../../../model/whole-log/cluster.js';
-import type { WholeLog } from '../../../model/whole-log/whole-log.js';
+
+import type { Names } from '../../../model/types.js';
 import {
+  type WholeAction,
+  type WholeLogRules,
+  type WholeState,
+  chosenLogIn,
+  chosenLogs,
+} from '../../../model/whole-log/cluster.js';
+import {
+  type WholeLog,
   arePrefixRelated,
   ballotOfEntry,
   commonPrefixLength,
   formatLogEnd,
 } from '../../../model/whole-log/whole-log.js';
-import type { Names } from '../../../model/types.js';
 import { count } from '../../base/base.js';
 import type { ProtocolRun } from '../../engine/general/protocol.js';
 import type { StepDescription } from './run.js';

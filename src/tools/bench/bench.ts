@@ -11,18 +11,25 @@
  * - main.ts is `npm run bench`, and logs-main.ts is `npm run bench:logs`, which measures trace
  *   checking.
  */
+
 import { join } from 'node:path';
 import { driveTasks, startupTasks } from './commands.js';
-import type { PaxcheckBuild } from './peers/paxcheck.js';
-import { OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/paxcheck.js';
-import type { Peer, ModelEncoding } from './peers/peers.js';
+import { runMicroBenchmarks } from './loops/loops.js';
+import { describeHost, currentHostInfo } from './machine.js';
+import { modelTask } from './model-tasks.js';
+import type { BenchOptions } from './options.js';
 import { CLI_ENTRY, REPO_ROOT, createBuiltCopy } from './peers/dist.js';
 import type { TempDirs } from './peers/files.js';
-import { describeHost, currentHostInfo } from './machine.js';
-import { runMicroBenchmarks } from './loops/loops.js';
-import { modelTask } from './model-tasks.js';
 import { MODEL_WORKLOADS, QUICK_MODEL_WORKLOADS } from './peers/models/workloads.js';
-import type { BenchOptions } from './options.js';
+import { type PaxcheckBuild, OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/paxcheck.js';
+import type { Peer, ModelEncoding } from './peers/peers.js';
+import { stateright } from './peers/stateright.js';
+import {
+  LARGE_WORKLOADS,
+  THREADING_WORKLOAD,
+  QUICK_WORKLOADS,
+  STANDARD_WORKLOADS,
+} from './peers/workloads.js';
 import {
   QUICK_REDUCTION_WORKLOADS,
   REDUCTION_WORKLOADS,
@@ -30,18 +37,9 @@ import {
   SET_WORKLOADS,
 } from './reduction-tasks.js';
 import type { BenchResults, TaskResults } from './results.js';
-import type { BenchHarness } from './rounds.js';
-import { measureInRounds } from './rounds.js';
-import { stateright } from './peers/stateright.js';
+import { type BenchHarness, measureInRounds } from './rounds.js';
 import type { Stopwatch } from './stopwatch.js';
-import type { BenchTask } from './task.js';
-import { a1ViolationTask, explorationTask } from './task.js';
-import {
-  LARGE_WORKLOADS,
-  THREADING_WORKLOAD,
-  QUICK_WORKLOADS,
-  STANDARD_WORKLOADS,
-} from './peers/workloads.js';
+import { type BenchTask, a1ViolationTask, explorationTask } from './task.js';
 
 /** A benchmarked program whose first run takes longer than this many seconds is not run again. */
 const MAX_REPEAT_SECONDS = 120;

@@ -2,9 +2,9 @@
  * Benchmark tasks that only paxcheck can run: short commands dominated by start-up time, and
  * `paxcheck drive` with correct adapters.
  */
+
 import { join } from 'node:path';
-import type { PaxcheckBuild } from './peers/paxcheck.js';
-import { UNSAFE_EXIT_CODE } from './peers/paxcheck.js';
+import { type PaxcheckBuild, UNSAFE_EXIT_CODE } from './peers/paxcheck.js';
 import type { Contender } from './peers/peers.js';
 import type { BenchTask } from './task.js';
 

@@ -3,10 +3,11 @@
  * them by name. New timings without an old counterpart are left out of the table, and a note says
  * how many there are.
  */
+
 import { PAXCHECK_NAME } from './peers/paxcheck.js';
+import { formatTable } from './results-text.js';
 import type { BenchResults } from './results.js';
 import { median } from './statistics.js';
-import { formatTable } from './results-text.js';
 
 interface Timing {
   readonly value: number;

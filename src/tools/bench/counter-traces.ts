@@ -1,4 +1,5 @@
 /** Writes per-node traces for docs/examples/counter.ts, with ever higher ballots and lost messages. */
+
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomBelow, randomSequence, shuffled } from '../../base/random.js';

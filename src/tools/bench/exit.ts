@@ -2,6 +2,7 @@
  * The benchmark's exit codes. If one program gave a wrong answer and another timed out, the
  * benchmark exits with `wrongAnswer`.
  */
+
 import type { TaskResults } from './results.js';
 
 export const EXIT_CODES = { done: 0, wrongAnswer: 1, timedOut: 2, badInput: 3, usage: 64 } as const;

@@ -2,11 +2,11 @@
  * Generates Multi-Paxos traces of a five-acceptor cluster for benchmarking: totally ordered, per
  * node, as plain-text logs, and with one invalid event near the end.
  */
+
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { BenchEvent, LogStyle } from './log-styles.js';
-import { slog } from './log-styles.js';
+import { type BenchEvent, type LogStyle, slog } from './log-styles.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3', 'a4', 'a5'];
 const LEADERS = ['p1', 'p2'];

@@ -2,17 +2,17 @@
  * `npm run bench:logs`: measures checking long traces against JSON.parse of the same lines, and then
  * the time to a verdict on short traces.
  */
+
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { writeCounterTraces } from './counter-traces.js';
-import { createBuiltCopy } from './peers/dist.js';
-import type { TempDirs } from './peers/files.js';
-import type { LogFiles } from './log-files.js';
-import { SHORT_TERM_SLOTS, writeLogs, writeStyledTrace } from './log-files.js';
+import { type LogFiles, SHORT_TERM_SLOTS, writeLogs, writeStyledTrace } from './log-files.js';
 import { OTHER_STYLES } from './log-styles.js';
 import { currentHostInfo, describeHost } from './machine.js';
 import { parsePositiveInteger } from './options.js';
+import { createBuiltCopy } from './peers/dist.js';
+import type { TempDirs } from './peers/files.js';
 import { log, print, usageExitCode, withStopwatch } from './script.js';
 import { median } from './statistics.js';
 import type { ProcessRun, Stopwatch } from './stopwatch.js';

@@ -1,4 +1,5 @@
 /** Describes the host that timings were taken on, and warns if it is busy. */
+
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 
 export interface HostInfo {

@@ -1,15 +1,14 @@
 /** `npm run bench`: prints the result table to stdout and progress to stderr. */
+
+import { runBenchmark, describeSkipped } from './bench.js';
 import { describeChange } from './compare-results.js';
-import { describeMicro, describeTask } from './results-text.js';
 import { EXIT_CODES, exitCodeOf } from './exit.js';
 import { describeHost } from './machine.js';
-import type { BenchOptions } from './options.js';
-import { parseBenchOptions } from './options.js';
-import type { BenchResults } from './results.js';
-import { ResultsError, readResults, writeResults } from './results.js';
-import { runBenchmark, describeSkipped } from './bench.js';
-import { log, usageExitCode, withStopwatch } from './script.js';
+import { type BenchOptions, parseBenchOptions } from './options.js';
 import { ToolError } from './peers/tools.js';
+import { describeMicro, describeTask } from './results-text.js';
+import { type BenchResults, ResultsError, readResults, writeResults } from './results.js';
+import { log, usageExitCode, withStopwatch } from './script.js';
 
 function describeResults(results: BenchResults, baseline: BenchResults | undefined): string[] {
   const { machine, peers, tasks, micro } = results;

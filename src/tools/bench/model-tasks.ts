@@ -2,10 +2,10 @@
  * Benchmark tasks for custom models, which paxcheck explores with its general engine. Each task
  * runs one model as a plain `Protocol`, as nodes and messages, and in Stateright.
  */
+
 import { plural } from '../../base/base.js';
 import type { ModelWorkload } from './peers/models/workloads.js';
-import type { PaxcheckBuild } from './peers/paxcheck.js';
-import { paxcheckModelContenders } from './peers/paxcheck.js';
+import { type PaxcheckBuild, paxcheckModelContenders } from './peers/paxcheck.js';
 import type { Peer } from './peers/peers.js';
 import { BREADTH_FIRST_PEER } from './peers/stateright.js';
 import type { BenchTask, CpuGoal } from './task.js';

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { TempDirs } from './peers/files.js';
 import { parseBenchOptions } from './options.js';
+import { TempDirs } from './peers/files.js';
 import { readResults } from './results.js';
 
 const tempDirs = new TempDirs();

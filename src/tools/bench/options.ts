@@ -1,4 +1,5 @@
 /** The options of `npm run bench`. */
+
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';

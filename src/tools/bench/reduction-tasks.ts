@@ -2,9 +2,11 @@
  * Benchmark tasks for `explore --module --reduce`. Each runs the whole command, which compiles the
  * model, with and without the option.
  */
+
 import type { PeerModel } from './peers/models/workloads.js';
-import type { ModuleRequest, PaxcheckBuild } from './peers/paxcheck.js';
 import {
+  type ModuleRequest,
+  type PaxcheckBuild,
   MODULE_MODES,
   PAXCHECK_NAME,
   paxcheckFaultyModuleContender,

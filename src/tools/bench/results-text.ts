@@ -1,7 +1,8 @@
 /** Formats benchmark results for the terminal. */
+
 import { count } from '../../base/base.js';
-import { PAXCHECK_NAME, THREAD_MODES } from './peers/paxcheck.js';
 import type { MicroResult } from './loops/loops.js';
+import { PAXCHECK_NAME, THREAD_MODES } from './peers/paxcheck.js';
 import type { TaskResults } from './results.js';
 import type { ContenderResult } from './rounds.js';
 import { median, formatRange } from './statistics.js';

@@ -2,9 +2,10 @@
  * The file format "paxcheck-bench" version 1, which `--json` writes and `--against` reads. Task
  * times are in seconds and microbenchmark times in nanoseconds.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { HostInfo } from './machine.js';
 import type { MicroResult } from './loops/loops.js';
+import type { HostInfo } from './machine.js';
 import type { ContenderResult } from './rounds.js';
 import type { BenchTask } from './task.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { describeTask } from './results-text.js';
-import type { Contender, Peer } from './peers/peers.js';
-import { exitCodeOf } from './exit.js';
-import { measureInRounds } from './rounds.js';
 import { describeSkipped, findInstalledPeers } from './bench.js';
+import { exitCodeOf } from './exit.js';
+import type { Contender, Peer } from './peers/peers.js';
+import { describeTask } from './results-text.js';
+import { measureInRounds } from './rounds.js';
 import type { ProcessRun } from './stopwatch.js';
 import type { BenchTask } from './task.js';
 

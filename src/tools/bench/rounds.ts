@@ -3,6 +3,7 @@
  * order, so that a temporary slowdown affects all programs equally. A program with a wrong answer
  * is dropped, and its times are not compared.
  */
+
 import type { BenchAnswer, Contender, Program } from './peers/peers.js';
 import type { ProcessRun } from './stopwatch.js';
 import type { BenchTask } from './task.js';

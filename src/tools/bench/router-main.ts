@@ -2,6 +2,7 @@
  * Measures the latency and throughput of the router for Maelstrom nodes, with real processes and
  * the message log file. See docs/internals/development.md.
  */
+
 import { join } from 'node:path';
 import { count } from '../../base/base.js';
 import { createTemporaryDisks } from '../../drive/adapter/temp-folder.js';

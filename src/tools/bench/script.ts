@@ -1,4 +1,5 @@
 /** The output, clean-up and exit codes that the npm scripts in src/tools share. */
+
 import { CommanderError } from '@commander-js/extra-typings';
 import { EXIT_CODES } from './exit.js';
 import { TempDirs } from './peers/files.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { median, formatRange } from './statistics.js';
 import { formatTable } from './results-text.js';
+import { median, formatRange } from './statistics.js';
 
 describe('statistics', () => {
   it.each([

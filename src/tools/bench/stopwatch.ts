@@ -2,8 +2,8 @@
  * Measures a child process: its wall-clock time and, if GNU time is installed, its CPU time and
  * peak memory.
  */
-import type { ChildProcess } from 'node:child_process';
-import { spawn, spawnSync } from 'node:child_process';
+
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Program } from './peers/peers.js';

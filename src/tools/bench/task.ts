@@ -2,13 +2,12 @@
  * Defines benchmark tasks. A task has one expected answer and a list of competing programs
  * (contenders).
  */
+
 import { plural } from '../../base/base.js';
+import { type PaxcheckBuild, paxcheckA1Contender, paxcheckContenders } from './peers/paxcheck.js';
 import type { BenchAnswer, Contender, Peer, ModelEncoding } from './peers/peers.js';
-import type { PaxcheckBuild } from './peers/paxcheck.js';
-import { paxcheckA1Contender, paxcheckContenders } from './peers/paxcheck.js';
-import type { Workload } from './peers/workloads.js';
 import { FASTEST_PEER } from './peers/stateright.js';
-import { A1_ACTIONS, workloadId, expectedDepth } from './peers/workloads.js';
+import { type Workload, A1_ACTIONS, workloadId, expectedDepth } from './peers/workloads.js';
 
 /**
  * The speed goal for paxcheck in a benchmark task. If the field `of` is 'seconds', the field `most`

@@ -1,5 +1,6 @@
 // Builds dist/: type declarations, the bundled code (bundle.mjs), the adapters and the teaching
 // page.
+
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,

@@ -1,5 +1,6 @@
 // Generates the wire types and the trace validator from spec/schema/*.schema.json. With --check,
 // only compares.
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';

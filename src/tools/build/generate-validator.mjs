@@ -1,5 +1,6 @@
 // Compiles the trace schema with ajv ahead of time. Loading ajv and compiling the schema takes
 // longer than checking a short trace, and the teaching page forbids code generation.
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import standaloneCode from 'ajv/dist/standalone/index.js';
 

@@ -1,4 +1,5 @@
 // The licence notices that must accompany bundled third-party code.
+
 import { readFileSync } from 'node:fs';
 
 const PACKAGE_FOLDER = /^[^\0]*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;

@@ -1,5 +1,6 @@
 // Builds the teaching page: one self-contained HTML file that makes no network requests.
 // Run as `node src/tools/build/page.mjs [FILE]`, it also checks the page's size budgets.
+
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';

@@ -1,6 +1,7 @@
 // Builds dist/ when npm, pnpm or yarn installs or packs a checkout; a package installed from a git
 // URL has no other source for it. Does nothing if the build tools are missing, as after `npm ci
 // --omit=dev`.
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,7 @@
 // Installs the dependencies if they are missing or older than the lock file. With --start, it leaves
 // out the development tools, which take most of the time. It imports no package, and writes only to
 // stderr because stdout belongs to the program.
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, statSync, utimesSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

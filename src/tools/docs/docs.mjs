@@ -3,6 +3,7 @@
 // compares instead of writing, and runs the `npx paxcheck` and `cp` lines of each page's `sh` blocks
 // in an empty project. It also follows the guides that are written as tutorials, whose reports
 // --check --write updates. Other arguments select pages; the default is all.
+
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,

@@ -1,4 +1,5 @@
 /** Generates the manual's lists of mutants from the model and the recorded searches. */
+
 import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
 import { FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';

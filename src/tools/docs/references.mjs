@@ -1,5 +1,6 @@
 // Checks that every source or test file that a comment or a manual page names exists. A name may
 // omit leading folders: `suite.slow.test.ts` matches a file of that name in any folder.
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

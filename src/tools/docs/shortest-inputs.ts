@@ -1,6 +1,6 @@
 /** Finds the shortest input sequence that exposes an acceptor mutant, for the list of known bugs. */
-import { referenceAcceptor } from '../../../model/acceptor.js';
-import type { AcceptorMachine } from '../../../model/acceptor.js';
+
+import { referenceAcceptor, type AcceptorMachine } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { referenceLeader } from '../../../model/leader.js';
@@ -10,8 +10,7 @@ import {
   promiseReportsHighestVote,
   voteHasProposal,
 } from '../../../model/rules/acceptor-rules.js';
-import type { Action } from '../../../model/synod.js';
-import { afterStep, localStep } from '../../../model/synod.js';
+import { type Action, afterStep, localStep } from '../../../model/synod.js';
 
 type Input = Action & { readonly notation: string };
 

@@ -1,4 +1,5 @@
 /** Checks the headings, numbering and glossary entries that other pages and reports refer to. */
+
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 

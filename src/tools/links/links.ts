@@ -1,7 +1,7 @@
 /** Finds Markdown links to files and headings that do not exist. */
+
 import { posix } from 'node:path';
-import type { MarkedToken } from 'marked';
-import { marked, Parser } from 'marked';
+import { type MarkedToken, marked, Parser } from 'marked';
 
 export interface Files {
   readonly exists: (path: string) => boolean;

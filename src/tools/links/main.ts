@@ -1,4 +1,5 @@
 /** `npm run links`: checks the README, docs/, spec/ and every page that they link to. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,5 @@
 /** Formats the cells and tables of docs/reference/measurements.md. */
+
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
 import type { EngineOutcome } from '../tla/engine-query.js';

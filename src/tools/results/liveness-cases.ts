@@ -2,13 +2,13 @@
  * Defines and runs the `paxcheck live` checks of the reference protocol and of the bugs that no
  * safety invariant catches. The results are recorded because the checks are slow.
  */
+
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/liveness/dueling-leaders.js';
-import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
+import { type Duel, RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
+import { plural } from '../../base/base.js';
 import { checkLiveness } from '../../engine/paxos/liveness/liveness.js';
 import { buildProtocol } from '../../engine/paxos/model-config.js';
-import { plural } from '../../base/base.js';
 
 /** A mutant and a retry policy, named as in the options of `paxcheck live`. */
 export interface LivenessCase {

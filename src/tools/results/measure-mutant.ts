@@ -1,6 +1,6 @@
 /** Finds the bounds that expose a mutant, and checks that it has the effect that it declares. */
-import type { KnownLength, Mutant } from '../../../model/mutants/mutant.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
+
+import { type KnownLength, type Mutant, synodWith } from '../../../model/mutants/mutant.js';
 import { registerWith } from '../../../model/mutants/register-mutants.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';

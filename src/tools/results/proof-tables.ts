@@ -1,4 +1,5 @@
 /** Summarizes Z3's recorded results for the tables of docs/reference/measurements.md. */
+
 import type { RecordedProof } from './proofs.js';
 
 /** Summarizes a proof of the reference model, such as "183 of 183 hold, 8.8 s". */

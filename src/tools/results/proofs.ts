@@ -2,17 +2,15 @@
  * Records Z3's results so that they can be shown without running Z3. The records hold every
  * obligation of the reference protocol, and the failed obligations of each mutant.
  */
+
 import { createHash } from 'node:crypto';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { TimingOrigin } from '../bench/machine.js';
-import { cpuSeconds, currentTimingOrigin } from '../bench/machine.js';
-import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
-import type { QuorumRule } from '../../prove/system/invariant.js';
-import type { Proof } from '../../prove/prove.js';
-import { prove } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
+import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
+import { type Proof, prove } from '../../prove/prove.js';
+import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { System } from '../../prove/system/system.js';
 import {
   hasFormulas,
@@ -20,6 +18,7 @@ import {
   quorumRuleFor,
   systemNamed,
 } from '../../prove/system/variants.js';
+import { type TimingOrigin, cpuSeconds, currentTimingOrigin } from '../bench/machine.js';
 
 /** What to prove: the reference protocol, or the mutant with this id. */
 export interface ProofTarget {

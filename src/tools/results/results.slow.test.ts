@@ -6,14 +6,12 @@ import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { obligationsOf } from '../../prove/obligations.js';
 import { hasFormulas } from '../../prove/system/variants.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
-import type { RecordedSearch } from './searches.js';
-import type { RecordedLiveness } from './liveness-cases.js';
-import { LIVENESS_CASES, runLivenessCase } from './liveness-cases.js';
+import { type RecordedLiveness, LIVENESS_CASES, runLivenessCase } from './liveness-cases.js';
 import { replaceTables } from './page.js';
-import { tablesByPage } from './tables.js';
 import { formatFailedClauses, summarizeProof } from './proof-tables.js';
-import type { RecordedProof } from './proofs.js';
-import { fingerprint, PROOF_TARGETS, systemFor } from './proofs.js';
+import { type RecordedProof, fingerprint, PROOF_TARGETS, systemFor } from './proofs.js';
+import type { RecordedSearch } from './searches.js';
+import { tablesByPage } from './tables.js';
 
 const readSpecFile = (name: string): string =>
   readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8');

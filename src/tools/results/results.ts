@@ -3,25 +3,30 @@
  * With --record, it first runs the missing searches (searches.ts), proofs (proofs.ts) and liveness
  * checks (liveness-cases.ts).
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { MEASURED_LENGTHS } from '../../../model/mutants/measured.js';
 import { z3Solver } from '../../prove/formula/z3.nodejs.js';
 import { cachingSolver } from '../../prove/prove.js';
 import { print } from '../bench/script.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
-import type { RecordedSearch } from './searches.js';
-import { runSearch, isSameSearch, SEARCHES } from './searches.js';
-import type { RecordedLiveness } from './liveness-cases.js';
 import {
+  type RecordedLiveness,
   LIVENESS_CASES,
   runLivenessCase,
   isSameLivenessCase,
   describeLiveness,
 } from './liveness-cases.js';
 import { replaceTables } from './page.js';
+import {
+  type RecordedProof,
+  fingerprint,
+  isSameProofTarget,
+  PROOF_TARGETS,
+  runProof,
+} from './proofs.js';
+import { type RecordedSearch, runSearch, isSameSearch, SEARCHES } from './searches.js';
 import { tablesByPage } from './tables.js';
-import type { RecordedProof } from './proofs.js';
-import { fingerprint, isSameProofTarget, PROOF_TARGETS, runProof } from './proofs.js';
 
 const specFile = (name: string): URL => new URL(`../../../spec/${name}`, import.meta.url);
 const readSpecJson = (name: string): unknown => JSON.parse(readFileSync(specFile(name), 'utf8'));

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { REFERENCE_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
-import type { RecordedSearch } from './searches.js';
-import { runSearch, SEARCHES } from './searches.js';
+import { type RecordedSearch, runSearch, SEARCHES } from './searches.js';
 
 const readSpecJson = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8'));

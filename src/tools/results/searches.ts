@@ -2,36 +2,33 @@
  * Defines and runs the `paxcheck explore` searches of every mutant and safe variant. The results
  * are recorded because some searches have millions of states.
  */
-import { leaseProtocol } from '../../../model/lease/lease.js';
+
 import { deletableRegister } from '../../../model/deletion/deletion.js';
 import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
+import { leaseProtocol } from '../../../model/lease/lease.js';
 import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
-import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { boundsOfMutant } from '../../../model/mutants/bounds.js';
 import { FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
+import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
+import { type Mutant, synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
 import { RECONFIGURATION_MUTANTS } from '../../../model/mutants/reconfiguration-mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import { membershipCluster } from '../../../model/whole-log/membership-cluster.js';
-import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.js';
-import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
 import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
 import { service } from '../../../model/replica/service.js';
 import { synod } from '../../../model/synod.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
+import { membershipCluster } from '../../../model/whole-log/membership-cluster.js';
+import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.js';
+import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../../model/whole-log/service/mutants.js';
-import type { FeatureName } from '../../../model/whole-log/service/service.js';
-import { wholeService } from '../../../model/whole-log/service/service.js';
-import type { Exploration } from '../../engine/paxos/engine.js';
-import { explore } from '../../engine/paxos/engine.js';
-import type { ProtocolFamily } from '../../engine/paxos/model-config.js';
-import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { type FeatureName, wholeService } from '../../../model/whole-log/service/service.js';
 import { exploreProtocol } from '../../engine/general/protocol.js';
+import { type Exploration, explore } from '../../engine/paxos/engine.js';
+import { type ProtocolFamily, buildProtocol } from '../../engine/paxos/model-config.js';
 
 /** The bounds of a search. Each family's `boundsLegend` says what the numbers mean. */
 export type SearchBounds = readonly number[];

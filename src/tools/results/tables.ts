@@ -1,4 +1,5 @@
 /** Builds the manual's tables that show recorded results. */
+
 import { count, plural } from '../../base/base.js';
 import type { TimingOrigin } from '../bench/machine.js';
 import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
@@ -6,8 +7,7 @@ import { formatOutcome, formatTlcCell, markdownTable } from './cells.js';
 import type { RecordedLiveness } from './liveness-cases.js';
 import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
-import type { RecordedSearch } from './searches.js';
-import { FAMILIES } from './searches.js';
+import { type RecordedSearch, FAMILIES } from './searches.js';
 
 export interface RecordedResults {
   readonly searches: readonly RecordedSearch[];

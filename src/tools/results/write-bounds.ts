@@ -1,6 +1,7 @@
 /**
  * The first step of `npm run generate`: writes model/mutants/measured.ts. With --check, only compares.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** Compares the engine's result with TLC's for the same query. */
+
 import type { TimingOrigin } from '../bench/machine.js';
 import type { EngineOutcome } from './engine-query.js';
 import type { TlcOutcome } from './tlc.js';

@@ -1,13 +1,13 @@
 /** Runs a TLC query on paxcheck's engine. */
+
 import { propertyNamed } from '../../../model/properties/invariants.js';
-import type { Voting } from '../../../model/refinement/voting.js';
-import { votingProtocol } from '../../../model/refinement/voting.js';
 import { majorities } from '../../../model/quorum.js';
+import { type Voting, votingProtocol } from '../../../model/refinement/voting.js';
+import { exploreProtocol } from '../../engine/general/protocol.js';
 import { explore } from '../../engine/paxos/engine.js';
 import { buildProtocol } from '../../engine/paxos/model-config.js';
-import { exploreProtocol } from '../../engine/general/protocol.js';
-import type { TlcOutcome } from './tlc.js';
 import type { TlcQuery } from './query.js';
+import type { TlcOutcome } from './tlc.js';
 
 /** The part of TLC's result that the engine also produces. */
 export type EngineOutcome =

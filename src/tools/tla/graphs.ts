@@ -1,15 +1,14 @@
 /** Compares the state graphs of TLC and the engine, state by state and edge by edge. */
-import type { Cluster } from '../../../model/synod.js';
-import { synod } from '../../../model/synod.js';
+
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import { type Cluster, synod } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
 import { TlaValueParser } from '../../convert/from-tlc-console.js';
 import { tlaEntriesOf, tlaMembersOf, tlaNameOf, toTraceValue } from '../../convert/tla-value.js';
-import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
-import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import type { TlcBounds } from './query.js';
-import type { TlcSetup } from './tlc.js';
-import { dumpStateGraph } from './tlc.js';
+import { type TlcSetup, dumpStateGraph } from './tlc.js';
 
 /** A graph whose states and edges are strings. Self-loops are omitted. */
 export interface TextGraph {

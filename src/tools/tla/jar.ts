@@ -1,4 +1,5 @@
 /** Finds and starts TLC. Its jar comes from --tlc, TLA2TOOLS_JAR, or the current folder. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolveUserPath } from '../bench/peers/files.js';

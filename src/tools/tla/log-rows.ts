@@ -2,9 +2,10 @@
  * The TLC queries for replicated logs: the reference protocol, and every mutant at the smallest
  * bounds that expose it.
  */
+
 import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import type { TlcQuery, NamedQuery } from './query.js';
 import { logOverrides } from './mutants.js';
+import type { TlcQuery, NamedQuery } from './query.js';
 
 type LogBounds = readonly [acceptors: number, ballots: number, slots: number, values: number];
 

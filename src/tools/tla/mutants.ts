@@ -3,6 +3,7 @@
  * "A1_AfterVote" overrides AfterVote in mutant A1, and "Register_A9_Reported" overrides Reported in
  * register mutant A9.
  */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Mutant } from '../../../model/mutants/mutant.js';

@@ -2,8 +2,9 @@
  * Defines a TLC query, which is a module with bounds and invariants, and generates its
  * configuration file.
  */
-import { majorities, sizeOf } from '../../../model/quorum.js';
+
 import { mutantNamed } from '../../../model/mutants/mutants.js';
+import { majorities, sizeOf } from '../../../model/quorum.js';
 import { range } from '../../../model/util/lists.js';
 import type { OperatorOverrides } from './mutants.js';
 

@@ -2,14 +2,15 @@
  * The TLC queries for registers: the reference protocol, and every mutant with the fewest ballots
  * that expose it.
  */
-import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
+
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import {
   ballotsForRegisterMutant,
   REGISTER_MUTANTS,
 } from '../../../model/mutants/register-mutants.js';
-import type { TlcQuery, NamedQuery } from './query.js';
+import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
 import { mutantsInTla, registerOverrides } from './mutants.js';
+import type { TlcQuery, NamedQuery } from './query.js';
 
 type RegisterBounds = readonly [acceptors: number, ballots: number];
 

@@ -2,11 +2,12 @@
  * The queries that both TLC and the engine run: the bounds of docs/reference/bugs.md, and every mutant in the
  * smallest cluster that exposes it.
  */
+
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { NamedQuery } from './query.js';
-import { mutantsInTla, synodOverrides } from './mutants.js';
 import { logRows } from './log-rows.js';
+import { mutantsInTla, synodOverrides } from './mutants.js';
+import type { NamedQuery } from './query.js';
 import { registerRows } from './register-rows.js';
 
 type SynodBounds = readonly [acceptors: number, ballots: number, values: number];

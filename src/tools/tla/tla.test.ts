@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { compareOutcomes } from './comparison.js';
+import { runEngineQuery } from './engine-query.js';
 import { diffGraphs, buildEngineGraph, parseDotDump, parseVariables } from './graphs.js';
-import { formatTlcConfig } from './query.js';
 import {
   MODULE_FILES,
   moduleFile,
@@ -12,7 +12,7 @@ import {
   registerOverrides,
   synodOverrides,
 } from './mutants.js';
-import { runEngineQuery } from './engine-query.js';
+import { formatTlcConfig } from './query.js';
 import { allQueries } from './rows.js';
 import { parseTlcOutput } from './tlc.js';
 

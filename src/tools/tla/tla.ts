@@ -3,19 +3,24 @@
  * engine-query.ts run them, comparison.ts compares the results, and graphs.ts compares whole state
  * graphs.
  */
-import { Command } from '@commander-js/extra-typings';
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { Command } from '@commander-js/extra-typings';
 import { EXIT_CODES } from '../bench/exit.js';
-import { TempDirs } from '../bench/peers/files.js';
-import { parsePositiveInteger } from '../bench/options.js';
 import { currentTimingOrigin } from '../bench/machine.js';
-import { resolveJarPath, findMissingTlcTools, tlcVersion } from './jar.js';
+import { parsePositiveInteger } from '../bench/options.js';
+import { TempDirs } from '../bench/peers/files.js';
 import { log, print, usageExitCode } from '../bench/script.js';
+import {
+  type Comparison,
+  type RecordedComparisons,
+  compareOutcomes,
+  describeComparison,
+} from './comparison.js';
 import { runEngineQuery } from './engine-query.js';
-import type { Comparison, RecordedComparisons } from './comparison.js';
-import { compareOutcomes, describeComparison } from './comparison.js';
 import { diffGraphsWithTlc } from './graphs.js';
+import { resolveJarPath, findMissingTlcTools, tlcVersion } from './jar.js';
 import type { NamedQuery } from './query.js';
 import { allQueries } from './rows.js';
 import { runTlc } from './tlc.js';

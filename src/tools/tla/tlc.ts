@@ -1,12 +1,12 @@
 /** Runs one query on TLC and parses its output. */
+
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { matchNumber } from '../bench/peers/tools.js';
 import { Stopwatch } from '../bench/stopwatch.js';
 import { tlcArguments } from './jar.js';
-import { matchNumber } from '../bench/peers/tools.js';
-import type { TlcQuery } from './query.js';
-import { formatTlcConfig } from './query.js';
 import { MODULE_FILES } from './mutants.js';
+import { type TlcQuery, formatTlcConfig } from './query.js';
 
 /**
  * TLC's result. For a finished run, `seconds` is CPU time, which does not grow on a busy machine;

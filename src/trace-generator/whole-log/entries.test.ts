@@ -7,8 +7,8 @@ import {
   WHOLE_LOG_RULES,
 } from '../../../model/rules/whole-log-rules.js';
 import { check } from '../../check/testing/harness.js';
-import { writeTrace } from '../../trace/write.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
+import { writeTrace } from '../../trace/write.js';
 import { wholeLogEntries } from './entries.js';
 
 const RULE_IDS = [

@@ -3,16 +3,15 @@
  * justifies its expected result, which is worked out by hand and not copied from the checker's
  * output.
  */
+
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CorpusEntry } from '../corpus.js';
-import type { Example, ExampleBounds } from '../example.js';
-import { entriesOf, violating } from '../example.js';
+import { type Example, type ExampleBounds, entriesOf, violating } from '../example.js';
 import { SYNOD_HEADER } from '../headers.js';
 import { eventOf, eventsOf } from '../notation.js';
 import { MEMBERSHIP_PAIRS } from './membership-pairs.js';
-import type { RulePair } from './runs.js';
-import { nodesOf } from './runs.js';
 import { REPLICATION_PAIRS } from './replication-pairs.js';
+import { type RulePair, nodesOf } from './runs.js';
 import { SERVICE_PAIRS } from './service-pairs.js';
 
 const HEADER: TraceHeader = {

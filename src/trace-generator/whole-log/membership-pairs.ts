@@ -2,8 +2,8 @@
  * Handwritten examples of the rules on membership changes. Each violating trace goes on until two
  * different entries are chosen.
  */
-import type { RulePair } from './runs.js';
-import { commit, election, ENTRY_CHOSEN, nodesOf, promises, votes } from './runs.js';
+
+import { type RulePair, commit, election, ENTRY_CHOSEN, nodesOf, promises, votes } from './runs.js';
 
 /** Node n1 appends a change as entry `from` of ballot 1, and uses it at once. */
 const appendChange = (from: number, voters: string): string[] => [

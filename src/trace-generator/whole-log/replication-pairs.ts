@@ -1,6 +1,7 @@
 /** Handwritten examples of the rules on elections, replication and restarts. */
-import type { RulePair } from './runs.js';
+
 import {
+  type RulePair,
   commit,
   election,
   ENTRY_APPENDED,

@@ -1,4 +1,5 @@
 /** The runs that many whole-log examples begin with. */
+
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 

@@ -1,7 +1,15 @@
 /** Handwritten examples of the rules on snapshots, reads, replies and commands. */
+
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { RulePair } from './runs.js';
-import { commit, election, ENTRY_APPENDED, ENTRY_CHOSEN, N1_ELECTED, votes } from './runs.js';
+import {
+  type RulePair,
+  commit,
+  election,
+  ENTRY_APPENDED,
+  ENTRY_CHOSEN,
+  N1_ELECTED,
+  votes,
+} from './runs.js';
 
 const TWO_ENTRIES_CHOSEN = [...ENTRY_CHOSEN, ...commit('n1', 1, ['n2'], 2)];
 const QUORUM_COMPLETES = ['n2 accepted 1 1', 'n1 chosen 1 1'];

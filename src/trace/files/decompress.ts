@@ -2,16 +2,20 @@
  * Decompresses input. The format is recognized by the first bytes, not by the file name. Requires
  * Node.
  */
-import { spawn } from 'node:child_process';
-import type { ChildProcessByStdio } from 'node:child_process';
+
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
-import type { Readable as Output, Transform, Writable } from 'node:stream';
-import { Readable, pipeline } from 'node:stream';
+import {
+  type Readable as Output,
+  type Transform,
+  type Writable,
+  Readable,
+  pipeline,
+} from 'node:stream';
 import * as zlib from 'node:zlib';
-import type { TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
-import { showText } from '../parse/show.js';
 import { peekInput } from '../log-lines/peek.js';
+import { type TraceError, traceError } from '../parse/errors.js';
+import { showText } from '../parse/show.js';
 import { isZstd, splitAtFrameEnds } from './zstd-frames.js';
 
 const GZIP_MAGIC = [0x1f, 0x8b];

@@ -1,4 +1,5 @@
 /** What the extraction of a trace from a log file needs to know about the trace's format. */
+
 import type { RawMember } from '../parse/members.js';
 
 /** An object, or the `name=value` pairs, found anywhere in a line. */

@@ -1,11 +1,10 @@
 /** Converts the lines of a log file to the lines of the trace embedded in it. Requires Node. */
+
 import { Buffer, isUtf8 } from 'node:buffer';
 import { bytesOfByteText, byteTextOf, LineLayouts } from '../line-layouts.js';
-import { LineSplitter } from '../parse/lines.js';
-import type { Line } from '../parse/lines.js';
+import { LineSplitter, type Line } from '../parse/lines.js';
 import { PaxosDialect } from './paxos-dialect.js';
-import type { RecordLayout } from './record-layouts.js';
-import { applyLayout, recordLayoutOf } from './record-layouts.js';
+import { type RecordLayout, applyLayout, recordLayoutOf } from './record-layouts.js';
 import { MAX_WRAPPED_BYTES, TraceLineFinder } from './trace-line-finder.js';
 
 /**

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { check } from '../../check/testing/harness.js';
 import { sampleOf } from '../../testing/sample.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
-import { check } from '../../check/testing/harness.js';
-import type { Trace } from '../trace.js';
-import { readTraces } from '../trace.js';
+import { type Trace, readTraces } from '../trace.js';
 import { extractEmbeddedTrace } from './embedded-trace.js';
 
 type LineWrapper = (line: string) => string;

@@ -3,12 +3,12 @@
  * contains, or a blank line, so that line numbers stay those of the log file.
  * trace-line-extractor.ts handles single lines. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
-import { TraceError } from '../parse/errors.js';
-import type { RawMember } from '../parse/members.js';
-import { splitObjectAt, decodeJsonString } from '../parse/members.js';
-import { TRACE_FORMAT } from '../wire/validate.js';
 import { peekInput } from '../log-lines/peek.js';
+import { TraceError } from '../parse/errors.js';
+import { type RawMember, splitObjectAt, decodeJsonString } from '../parse/members.js';
+import { TRACE_FORMAT } from '../wire/validate.js';
 import { EmbeddedTraceFilter } from './embedded-trace-filter.js';
 import { isLoggerField } from './logger-fields.js';
 import { StrayLineDetector } from './stray-lines.js';

@@ -1,7 +1,8 @@
 /** Detects and decodes UTF-8 and UTF-16, which Windows tools often write. Requires Node. */
+
 import { readFileSync, statSync } from 'node:fs';
-import { traceError } from '../parse/errors.js';
 import { peekInput } from '../log-lines/peek.js';
+import { traceError } from '../parse/errors.js';
 
 /**
  * Patterns that recognize UTF-16 by its byte order mark or by leading ASCII characters. Log files

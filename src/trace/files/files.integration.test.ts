@@ -7,10 +7,8 @@ import process from 'node:process';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
-import type { SkippedFile } from './folder.js';
 import { openTraces } from './files.js';
-import { peekText } from './folder.js';
-import { MODEL_CHECKER_RUN_FILES } from './folder.js';
+import { type SkippedFile, peekText, MODEL_CHECKER_RUN_FILES } from './folder.js';
 
 let folder = '';
 

@@ -2,17 +2,17 @@
  * Opens the files, folders or standard input named on the command line, decompressing them if
  * needed. Requires Node.
  */
+
 import { createReadStream, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { plural } from '../../base/base.js';
 import { TraceError, traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
-import { asUtf8 } from './encoding.js';
-import type { SkippedFile, InputFileKind } from './folder.js';
-import { findFilesOfKind, TRACE_FILES } from './folder.js';
-import { Spool } from './spool.js';
 import { decompressInput } from './decompress.js';
 import { extractEmbeddedTrace } from './embedded-trace.js';
+import { asUtf8 } from './encoding.js';
+import { type SkippedFile, type InputFileKind, findFilesOfKind, TRACE_FILES } from './folder.js';
+import { Spool } from './spool.js';
 
 export interface TraceSourceFile {
   /** The name to use in messages; `-` for standard input. */

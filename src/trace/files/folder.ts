@@ -1,10 +1,11 @@
 /** Finds the files of a given kind in a folder, mainly by their content. Requires Node. */
+
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
-import { detectEncoding } from './encoding.js';
 import { fieldOf } from '../wire/field-names.js';
+import { detectEncoding } from './encoding.js';
 
 /** A kind of input file, with a test that recognizes it from its first characters. */
 export interface InputFileKind {

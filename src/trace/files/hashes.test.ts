@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { TraceFingerprint } from './hashes.js';
-import { TraceHasher, hashOfParts } from './hashes.js';
+import { type TraceFingerprint, TraceHasher, hashOfParts } from './hashes.js';
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 

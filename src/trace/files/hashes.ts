@@ -2,6 +2,7 @@
  * Identifies each trace in an input by the SHA-256 of its bytes, computed while the input is read.
  * Requires Node.
  */
+
 import { createHash } from 'node:crypto';
 import { MarkerFinder, countNewlines } from '../log-lines/markers.js';
 import { fieldOf } from '../wire/field-names.js';

@@ -2,20 +2,20 @@
  * Reads the files of a rotated trace as one stream. A header stays in force across file boundaries.
  * A `lost` event is inserted at each boundary where lines may be missing. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { countNewlines } from '../log-lines/markers.js';
+import { peekInput } from '../log-lines/peek.js';
 import { TraceError } from '../parse/errors.js';
 import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
-import type { Segment } from '../trace.js';
 import { PER_PART_HEADER_FIELDS } from '../parts.js';
+import type { Segment } from '../trace.js';
+import { fieldNameOf } from '../wire/field-names.js';
 import { canonicalJson } from '../wire/values.js';
-import { peekInput } from '../log-lines/peek.js';
-import type { TraceSourceFile } from './files.js';
-import { openTrace } from './files.js';
-import { countNewlines } from '../log-lines/markers.js';
+import { type TraceSourceFile, openTrace } from './files.js';
 import type { RotatedFile } from './rotation.js';
 import { createLineSkipper } from './skip.js';
-import { fieldNameOf } from '../wire/field-names.js';
 
 /**
  * Several rotated files as one source, named after the oldest file. Line numbers run through all

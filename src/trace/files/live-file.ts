@@ -1,6 +1,6 @@
 /** Follows a file that another process is still writing. Requires Node. */
-import type { FileHandle } from 'node:fs/promises';
-import { open, stat } from 'node:fs/promises';
+
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';

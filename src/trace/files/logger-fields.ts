@@ -1,4 +1,5 @@
 /** Tells a logger's fields from those of a trace line. */
+
 import type { RawMember } from '../parse/members.js';
 import { findClosestWord } from '../parse/spelling.js';
 import { fieldNameOf } from '../wire/field-names.js';

@@ -1,7 +1,7 @@
 /** Recognizes the headers and events of spec/trace-format.md among the records of a log file. */
+
 import { textAsJson, withoutGuess } from '../log-lines/text-fields.js';
-import type { RawMember } from '../parse/members.js';
-import { decodeJsonString } from '../parse/members.js';
+import { type RawMember, decodeJsonString } from '../parse/members.js';
 import { findClosestWord } from '../parse/spelling.js';
 import { EVENT_FIELDS, HEADER_FIELDS, REQUIRED_FIELDS } from '../wire/fields.js';
 import { isExtensionKind, resemblesEventKind } from '../wire/kinds.js';

@@ -3,8 +3,9 @@
  * layout fixes everything by which the extractor and the unwrapper decide, so the event stands in
  * the same place. record-layouts.test.ts compares the results with theirs. All text is byte text.
  */
-import type { Layout } from '../line-layouts.js';
+
 import {
+  type Layout,
   linePattern,
   literalPattern,
   NO_MATCH,
@@ -14,8 +15,7 @@ import {
   valuePattern,
 } from '../line-layouts.js';
 import { findDropNotice } from '../log-lines/dropped-records.js';
-import type { RawMember } from '../parse/members.js';
-import { decodeJsonString, splitObjectAt, stringEnd } from '../parse/members.js';
+import { type RawMember, decodeJsonString, splitObjectAt, stringEnd } from '../parse/members.js';
 import { fieldNameOf } from '../wire/field-names.js';
 import { isUnknownKind } from '../wire/kinds.js';
 import { isLoggerField } from './logger-fields.js';

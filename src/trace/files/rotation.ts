@@ -1,4 +1,5 @@
 /** Groups rotated log files by name and orders them, oldest first. Nothing here reads a file. */
+
 import { basename, dirname, resolve } from 'node:path';
 import type { Timestamp } from './timestamps.js';
 

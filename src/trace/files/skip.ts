@@ -1,6 +1,7 @@
 /** Skips irrelevant lines in bulk, without parsing them. Requires Node. */
-import type { LineSkipper } from '../parse/lines.js';
+
 import { MarkerFinder, countNewlines } from '../log-lines/markers.js';
+import type { LineSkipper } from '../parse/lines.js';
 
 const NEWLINE = 0x0a;
 

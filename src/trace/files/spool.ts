@@ -2,6 +2,7 @@
  * Buffers data in a temporary file so that it can be read again, for example the input from a pipe.
  * Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';

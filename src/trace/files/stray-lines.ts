@@ -1,4 +1,5 @@
 /** Finds the first line in a trace file that is not a trace line. Requires Node. */
+
 import { Buffer } from 'node:buffer';
 
 const [NEWLINE, BRACE, QUOTE] = [0x0a, 0x7b, 0x22];

@@ -3,6 +3,7 @@
  * a text prefix, share an object with the logger's fields, be nested in a logger field, or be
  * escaped inside a string. It may also be printed as a Python literal or as `name=value` pairs.
  */
+
 import { unescapeGoString } from '../log-lines/logfmt.js';
 import { readLiteralAt, splitPairs } from '../log-lines/text-fields.js';
 import { splitObjectAt, stringEnd, decodeJsonString } from '../parse/members.js';

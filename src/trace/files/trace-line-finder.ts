@@ -1,12 +1,12 @@
 /** Finds the trace lines among the lines of a log file, for every trace format. Requires Node. */
+
 import { Buffer } from 'node:buffer';
 import { findDropNotice } from '../log-lines/dropped-records.js';
 import type { LogLine } from '../log-lines/log-line.js';
 import { isJson } from '../log-lines/text-fields.js';
 import { Unwrapper } from '../log-lines/unwrapper.js';
 import { traceError } from '../parse/errors.js';
-import type { Line } from '../parse/lines.js';
-import { MAX_LINE_BYTES } from '../parse/lines.js';
+import { type Line, MAX_LINE_BYTES } from '../parse/lines.js';
 import { showText } from '../parse/show.js';
 import type { TraceDialect } from './dialect.js';
 import { TraceLineExtractor } from './trace-line-extractor.js';

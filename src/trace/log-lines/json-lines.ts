@@ -1,4 +1,5 @@
 /** Finds and parses the JSON object in a log line. */
+
 import { replaceNumbers } from '../../base/exact-json.js';
 import { splitObjectAt } from '../parse/members.js';
 

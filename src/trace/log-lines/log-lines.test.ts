@@ -3,8 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sampleOf } from '../../testing/sample.js';
 import { extractEmbeddedTrace } from '../files/embedded-trace.js';
-import type { LogLine, LogLineOptions } from './log-lines.js';
-import { logLinesOf, readLogLines } from './log-lines.js';
+import { type LogLine, type LogLineOptions, logLinesOf, readLogLines } from './log-lines.js';
 import { inChunks, WRAPPERS } from './testing/wrap.js';
 import { unwrapLog, unwrapSample } from './unwrapped-text.js';
 

@@ -3,6 +3,7 @@
  * that the caller requires, so that most lines are discarded without being decoded;
  * log-lines.test.ts compares that search with reading every line. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import { DROP_NOTICE_MARKERS, findDropNotice } from './dropped-records.js';
 import type { LogLine } from './log-line.js';

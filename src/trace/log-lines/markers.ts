@@ -1,4 +1,5 @@
 /** Searches bytes in bulk for marker strings and newlines. Requires Node. */
+
 import { Buffer } from 'node:buffer';
 
 const NEWLINE = 0x0a;

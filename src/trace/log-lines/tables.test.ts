@@ -2,8 +2,7 @@ import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logLinesOf } from './log-lines.js';
-import type { TableRow } from './tables.js';
-import { TableReader } from './tables.js';
+import { type TableRow, TableReader } from './tables.js';
 
 function rowsOf(text: string): TableRow[] {
   const reader = new TableReader(['text'], 'table');

@@ -3,10 +3,10 @@
  * of dashes, as database shells print it), or one JSON object per row. Text before the table, such
  * as a title or a shell's greeting, is skipped.
  */
+
 import { traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
-import type { CsvRow } from './csv.js';
-import { startCsvRow } from './csv.js';
+import { type CsvRow, startCsvRow } from './csv.js';
 import { parseLogJson } from './json-lines.js';
 import type { LogLine } from './log-line.js';
 

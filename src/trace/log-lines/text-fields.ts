@@ -1,4 +1,5 @@
 /** Converts the fields that text loggers print, as `name=value` or as Python literals, to JSON. */
+
 import type { RawMember } from '../parse/members.js';
 import { unescapeGoString } from './logfmt.js';
 

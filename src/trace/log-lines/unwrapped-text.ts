@@ -2,6 +2,7 @@
  * Unwraps a log file for parsers that read text instead of lines, because their records may span
  * lines. Requires Node.
  */
+
 import { Buffer } from 'node:buffer';
 import type { LogLine } from './log-line.js';
 import { logLinesOf, readLogLines } from './log-lines.js';

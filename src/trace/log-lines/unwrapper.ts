@@ -1,4 +1,5 @@
 /** Removes wrappers and colour codes from log lines, and joins the lines that a wrapper split. */
+
 import type { LogLine } from './log-line.js';
 import { parseWrapper } from './wrappers.js';
 

@@ -1,4 +1,5 @@
 /** Parses the records in which Docker, Kubernetes (CRI) and journald store a program's output. */
+
 import { Buffer } from 'node:buffer';
 import { splitObjectAt } from '../parse/members.js';
 import { parseLogJson } from './json-lines.js';

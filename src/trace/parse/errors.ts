@@ -3,6 +3,7 @@
  * finding, never as one of these errors. The error codes are part of the format and are listed in
  * spec/trace-format.md.
  */
+
 import { toPrintable } from './show.js';
 
 export const TRACE_ERROR_CODES = {

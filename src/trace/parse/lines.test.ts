@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Line } from './lines.js';
-import { LineSplitter, MAX_LINE_BYTES } from './lines.js';
+import { type Line, LineSplitter, MAX_LINE_BYTES } from './lines.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 

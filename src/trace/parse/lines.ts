@@ -1,6 +1,6 @@
 /** Splits a byte stream into lines of text, holding at most one chunk and one line in memory. */
-import type { SourcePosition, TraceError } from './errors.js';
-import { traceError } from './errors.js';
+
+import { type SourcePosition, type TraceError, traceError } from './errors.js';
 import { decodeLine, rejectUnsupportedFormat } from './utf8.js';
 
 export interface Line {

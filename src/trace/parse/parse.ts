@@ -1,15 +1,14 @@
 /** Parses one line of a trace into a JSON object. */
+
 import {
   parseWideJson,
   parseWideJsonQuickly,
   stringifyWithBigInts,
 } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import type { ErrorDetails } from './errors.js';
-import { traceError } from './errors.js';
+import { type ErrorDetails, traceError } from './errors.js';
 import type { Line } from './lines.js';
-import type { ScanCode, ScanErrorFactory } from './scan.js';
-import { needsScan, scanJson } from './scan.js';
+import { type ScanCode, type ScanErrorFactory, needsScan, scanJson } from './scan.js';
 import { showJson, showText } from './show.js';
 import { TRUNCATED_FILE_HINT } from './utf8.js';
 

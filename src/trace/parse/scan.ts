@@ -4,6 +4,7 @@
  * and numbers beyond the safe integer range. parse.test.ts checks that it otherwise accepts exactly
  * what JSON.parse accepts.
  */
+
 import { isWideInteger } from '../../base/exact-json.js';
 
 export type ScanCode =

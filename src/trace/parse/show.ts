@@ -2,8 +2,9 @@
  * Sanitizes untrusted text for messages: short, on one line, and free of terminal control
  * characters.
  */
-import { quoteArgument } from '../../base/shell.js';
+
 import { stringifyExactJson } from '../../base/exact-json.js';
+import { quoteArgument } from '../../base/shell.js';
 import { escapeConfusables, escapeCodeUnits } from './confusables.js';
 
 const MAX_SHOWN_LENGTH = 80;

@@ -1,6 +1,6 @@
 /** Decodes a line as UTF-8, with precise errors for invalid bytes. */
-import type { ErrorDetails, SourcePosition, TraceError } from './errors.js';
-import { traceError } from './errors.js';
+
+import { type ErrorDetails, type SourcePosition, type TraceError, traceError } from './errors.js';
 
 // One decoder can be shared, because it keeps no state between complete inputs.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

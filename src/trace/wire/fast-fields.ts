@@ -1,6 +1,6 @@
 /** Validates the fields that are specific to Fast Paxos traces (spec/fast-ballots.md). */
-import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { profileHints, traceError } from '../parse/errors.js';
+
+import { type SourcePosition, type TraceError, profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 

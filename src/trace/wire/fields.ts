@@ -1,4 +1,5 @@
 /** Derives the event kinds and their fields from the JSON Schema of traces. */
+
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import type { TraceEvent, TraceHeader } from './wire.js';
 

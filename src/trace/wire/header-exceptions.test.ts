@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { buildHeader } from '../../testing/traces.js';
 import { extractEmbeddedTrace } from '../files/embedded-trace.js';
 import { assertSameRun } from '../parts.js';
-import type { Trace } from '../trace.js';
-import { readTraces } from '../trace.js';
+import { type Trace, readTraces } from '../trace.js';
 import { headerLine } from '../write.js';
 import { declaringRunStart, predatesCommands, withNeededVersion } from './versions.js';
 

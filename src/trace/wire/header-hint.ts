@@ -2,10 +2,10 @@
  * Reports an incomplete header. The error lists all missing fields at once and suggests a
  * valid header.
  */
+
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import type { SourcePosition } from '../parse/errors.js';
-import { TraceError, traceError } from '../parse/errors.js';
+import { type SourcePosition, TraceError, traceError } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { withHeaderDefaults } from './profiles.js';
 import { EXCEPTIONS_VERSION } from './versions.js';

@@ -2,12 +2,11 @@
  * Classifies event kinds that the format does not define: extensions and unknown kinds are ignored,
  * and misspellings are errors.
  */
-import type { SourcePosition } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
-import { didYouMean, findClosestWord } from '../parse/spelling.js';
+
+import { type SourcePosition, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
-import type { EventKind } from './fields.js';
-import { EVENT_KINDS } from './fields.js';
+import { didYouMean, findClosestWord } from '../parse/spelling.js';
+import { type EventKind, EVENT_KINDS } from './fields.js';
 import { isKnownVersion } from './validate.js';
 import { isCommandKind, predatesCommands } from './versions.js';
 

@@ -1,9 +1,8 @@
 /** Validates the nodes of a header and references to them. */
-import type { SourcePosition, TraceLocation } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+
+import { type SourcePosition, type TraceLocation, traceError } from '../parse/errors.js';
+import { type FieldPath, showJson, showChoice, showPath } from '../parse/show.js';
 import { didYouMean } from '../parse/spelling.js';
-import type { FieldPath } from '../parse/show.js';
-import { showJson, showChoice, showPath } from '../parse/show.js';
 import type { Role, TraceHeader } from './wire.js';
 
 /**

@@ -3,16 +3,16 @@
  * form that the schema describes. It follows the schema, so it never looks inside a user's value.
  * Whatever it does not understand is left for validation to report.
  */
+
 import { roundExactNumber } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { fieldNameOf, fieldOf, isGoName } from './field-names.js';
-import type { SchemaDefinition } from './fields.js';
-import { definitionOf, EVENT_FIELDS, fieldsOf, kindOf } from './fields.js';
+import { type SchemaDefinition, definitionOf, EVENT_FIELDS, fieldsOf, kindOf } from './fields.js';
 import { traceProfileOf } from './profiles.js';
-import type { TraceHeader } from './wire.js';
 import { quoteInteger, quoteWideInteger } from './wide-numbers.js';
+import type { TraceHeader } from './wire.js';
 import { mayBeUnset, unsetFieldsOf } from './zero-values.js';
 
 /** Returns its argument itself if that is in normal form, and undefined for an absent field. */

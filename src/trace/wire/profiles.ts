@@ -3,6 +3,7 @@
  * validated, and which features it has. Other modules test these feature flags instead of comparing
  * profile names.
  */
+
 import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { checkFastEvent, rejectFastFields } from './fast-fields.js';

@@ -1,6 +1,6 @@
 /** Validates the votes of a promise, each of which is an ordinary vote or reports a chosen value. */
-import type { SourcePosition } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+
+import { type SourcePosition, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import type { PromiseVote, ReportedVote, TraceEvent } from './wire.js';
 

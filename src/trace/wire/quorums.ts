@@ -2,12 +2,10 @@
  * Checks that a header's quorums consist of its acceptors. Quorum intersection is a protocol rule
  * and is not checked here.
  */
-import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
-import type { DeclaredNodes } from './nodes.js';
-import { checkAcceptor, checkMembers } from './nodes.js';
-import type { FieldPath } from '../parse/show.js';
-import { showJson, showChoice, showPath } from '../parse/show.js';
+
+import { type SourcePosition, type TraceError, traceError } from '../parse/errors.js';
+import { type FieldPath, showJson, showChoice, showPath } from '../parse/show.js';
+import { type DeclaredNodes, checkAcceptor, checkMembers } from './nodes.js';
 import type {
   ConfigureEvent,
   ExplicitQuorums,

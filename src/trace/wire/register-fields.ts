@@ -1,6 +1,6 @@
 /** Validates the event fields that are specific to CASPaxos-style registers (spec/registers.md). */
-import type { SourcePosition } from '../parse/errors.js';
-import { profileHints, traceError } from '../parse/errors.js';
+
+import { type SourcePosition, profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import type { TraceEvent } from './wire.js';
 

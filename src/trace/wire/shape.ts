@@ -2,16 +2,18 @@
  * Validates a line against the JSON Schema and turns the first violation into a readable
  * TraceError.
  */
-import type { ErrorDetails, SourcePosition, TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
-import type { SchemaDefinition } from './fields.js';
-import { fieldsOf, kindsOf } from './fields.js';
-import { didYouMean } from '../parse/spelling.js';
+
+import {
+  type ErrorDetails,
+  type SourcePosition,
+  type TraceError,
+  traceError,
+} from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
-import type { FieldPath } from '../parse/show.js';
-import { showJson, showChoice, showPath } from '../parse/show.js';
-import type { SchemaValidator, SchemaViolation } from './validators.js';
-import { isEvent, isHeader } from './validators.js';
+import { type FieldPath, showJson, showChoice, showPath } from '../parse/show.js';
+import { didYouMean } from '../parse/spelling.js';
+import { type SchemaDefinition, fieldsOf, kindsOf } from './fields.js';
+import { type SchemaValidator, type SchemaViolation, isEvent, isHeader } from './validators.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 /**

@@ -2,10 +2,9 @@
  * Validates the slot fields of events. A "multi" trace has one consensus instance per slot; the
  * other profiles have no slots.
  */
-import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { profileHints, traceError } from '../parse/errors.js';
-import type { FieldPath } from '../parse/show.js';
-import { showJson, showPath } from '../parse/show.js';
+
+import { type SourcePosition, type TraceError, profileHints, traceError } from '../parse/errors.js';
+import { type FieldPath, showJson, showPath } from '../parse/show.js';
 import type {
   ConfigureEvent,
   Index,

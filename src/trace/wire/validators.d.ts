@@ -1,4 +1,5 @@
 /** The types of validators.js, which ajv generates from the trace schema in `npm run types`. */
+
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 /** An error as ajv reports it with the option `verbose`. */

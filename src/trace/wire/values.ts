@@ -2,6 +2,7 @@
  * Defines equality of values. A value is any JSON, and two values are equal if their canonical JSON
  * is.
  */
+
 import { exactNumberText, isExactNumber } from '../../base/exact-json.js';
 
 const cachedJson = new WeakMap<object, string>();

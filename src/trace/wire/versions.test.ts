@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { extractEmbeddedTrace } from '../files/embedded-trace.js';
 import type { JsonObject } from '../parse/parse.js';
-import type { Trace } from '../trace.js';
-import { readTraces } from '../trace.js';
+import { type Trace, readTraces } from '../trace.js';
 
 const HEADER = {
   format: 'paxos-trace',

@@ -1,4 +1,5 @@
 /** Tells which lines need a recent version of the format, so that writers declare the lowest one. */
+
 import { traceProfileOf } from './profiles.js';
 import type { TraceHeader } from './wire.js';
 

@@ -2,8 +2,8 @@
  * Validates the header and event fields that are specific to whole-log traces, in which nodes adopt
  * the leader's entire log as in Raft (spec/whole-logs.md).
  */
-import type { SourcePosition } from '../parse/errors.js';
-import { profileHints, traceError } from '../parse/errors.js';
+
+import { type SourcePosition, profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import { checkSafeInteger } from './slots.js';
 import type { ConfigureEvent, SnapshotEvent, TraceEvent, TraceHeader } from './wire.js';

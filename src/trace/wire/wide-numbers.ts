@@ -1,4 +1,5 @@
 /** Rewrites the large numbers in events as the strings that traces use for them. */
+
 import { exactNumberText, isExactNumber, replaceNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 

@@ -2,15 +2,14 @@
  * Decides what a zero means in an untagged Go struct, which writes every field whether or not the
  * program has set it.
  */
+
 import { hasFields } from '../../base/objects.js';
-import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+import { type SourcePosition, type TraceError, traceError } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { showJson } from '../parse/show.js';
 import { fieldNameOf, isGoName } from './field-names.js';
 import { EVENT_FIELDS, REQUIRED_FIELDS } from './fields.js';
-import type { TraceProfile } from './profiles.js';
-import { traceProfileOf } from './profiles.js';
+import { type TraceProfile, traceProfileOf } from './profiles.js';
 import { SLOT_KINDS } from './slots.js';
 import { KINDS_WITH_LOG_LENGTH, KINDS_WITH_POSITION } from './whole-log-fields.js';
 import type { TraceHeader } from './wire.js';

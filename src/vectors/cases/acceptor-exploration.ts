@@ -2,16 +2,26 @@
  * Enumerates an acceptor's input sequences by the W-method (Chow, 1978): reach each state of the
  * reference acceptor, give it further inputs, and then probe which state it is in.
  */
-import type { AcceptorMachine } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../model/acceptor.js';
 import { logAcceptor } from '../../../model/log.js';
 import { range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
 import { distinctBy, valueIndex } from '../table/role.js';
-import type { AcceptorInput, CaseGroup, Input, SlotVote } from '../table/steps.js';
-import { RESTART } from '../table/steps.js';
-import type { Sequence } from './acceptor-histories.js';
-import { canFollow, hasDecisionGap, highestBallotIn, proposalsIn } from './acceptor-histories.js';
+import {
+  type AcceptorInput,
+  type CaseGroup,
+  type Input,
+  type SlotVote,
+  RESTART,
+} from '../table/steps.js';
+import {
+  type Sequence,
+  canFollow,
+  hasDecisionGap,
+  highestBallotIn,
+  proposalsIn,
+} from './acceptor-histories.js';
 
 export const VALUES = ['x', 'y'] as const;
 

@@ -1,4 +1,5 @@
 /** Decides which input sequences a correct cluster can give to one of its acceptors. */
+
 import type { Ballot } from '../../../model/types.js';
 import type { AcceptorInput, Input, SlotVote } from '../table/steps.js';
 

@@ -1,12 +1,10 @@
 /** Derives further acceptor cases from enumerated ones, for bugs that small bounds cannot reveal. */
+
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
-import type { Input } from '../table/steps.js';
-import { AWKWARD_VALUES, LONG_WORD, RESTART } from '../table/steps.js';
-import type { SequenceGroup } from './acceptor-exploration.js';
-import { VALUES, voteIn } from './acceptor-exploration.js';
-import type { Sequence } from './acceptor-histories.js';
-import { highestBallotIn, isPossibleHistory } from './acceptor-histories.js';
+import { type Input, AWKWARD_VALUES, LONG_WORD, RESTART } from '../table/steps.js';
+import { type SequenceGroup, VALUES, voteIn } from './acceptor-exploration.js';
+import { type Sequence, highestBallotIn, isPossibleHistory } from './acceptor-histories.js';
 
 /** Sends a prepare before the first accept of each new ballot. Some acceptors vote only then. */
 export const withPrepares = (sequences: readonly Sequence[]): Sequence[] =>

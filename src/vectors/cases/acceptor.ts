@@ -1,8 +1,8 @@
 /** The cases for a single-decree acceptor. The bounds are as wide as the file's size allows. */
-import type { CaseGroup } from '../table/steps.js';
-import { RESTART } from '../table/steps.js';
-import type { Bounds } from './acceptor-exploration.js';
+
+import { type CaseGroup, RESTART } from '../table/steps.js';
 import {
+  type Bounds,
   extend,
   extendUpTo,
   heldRequestsOf,

@@ -1,9 +1,9 @@
 /** Enumerates the orders in which a learner can receive the votes of a correct cluster. */
+
 import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY, addReply, highestVoteBelow } from '../../../model/history.js';
 import { referenceLeader } from '../../../model/leader.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { majorities } from '../../../model/quorum.js';
+import { type Quorums, majorities } from '../../../model/quorum.js';
 import { combinationsOf, range } from '../../../model/util/lists.js';
 import { toModelVote } from '../table/role.js';
 import type { AcceptorReply } from '../table/steps.js';

@@ -2,11 +2,12 @@
  * The cases for a Multi-Paxos acceptor. The table lists every combination of votes that a promise may
  * report, so the groups with more slots have fewer ballots.
  */
+
 import { range } from '../../../model/util/lists.js';
-import type { CaseGroup, Input, Step } from '../table/steps.js';
-import { RESTART } from '../table/steps.js';
-import type { Bounds, SequenceGroup } from './acceptor-exploration.js';
+import { type CaseGroup, type Input, type Step, RESTART } from '../table/steps.js';
 import {
+  type Bounds,
+  type SequenceGroup,
   VALUES,
   alternatingValue,
   extend,
@@ -19,8 +20,7 @@ import {
   toCaseGroups,
   transitionCover,
 } from './acceptor-exploration.js';
-import type { Sequence } from './acceptor-histories.js';
-import { proposalsIn } from './acceptor-histories.js';
+import { type Sequence, proposalsIn } from './acceptor-histories.js';
 import {
   awaitPromise,
   awaitVote,

@@ -2,10 +2,10 @@
  * Finds the inputs that show which local state a node is in. A *rival* is another local state, into
  * which a faulty node may have gone instead. Where a handler has several outcomes, the first is taken.
  */
+
 import type { NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
 import type { Position, Positions } from '../../engine/general/nodes/projection/positions.js';
-import type { PairedMachine, Word } from '../cases/separating-words.js';
-import { findSeparatingWord } from '../cases/separating-words.js';
+import { type PairedMachine, type Word, findSeparatingWord } from '../cases/separating-words.js';
 
 export const MAX_SUFFIX_LENGTH = 4;
 /** Most pairs that cannot be separated in a few positions cannot be separated in any. */

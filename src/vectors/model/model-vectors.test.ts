@@ -5,8 +5,7 @@ import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../../engine/search-limits.js';
 import type { VectorFile } from '../table/format.js';
 import { serializeVectorFile } from '../table/serialize.js';
-import type { ModelVectorOptions } from './model-vectors.js';
-import { generateModelVectors } from './model-vectors.js';
+import { type ModelVectorOptions, generateModelVectors } from './model-vectors.js';
 
 const generate = <S, A>(protocol: Protocol<S, A>, options?: ModelVectorOptions) =>
   runToCompletion(generateModelVectors(protocol, options));

@@ -1,29 +1,29 @@
 /** Checks a user's node model, and generates a vector file for each of its nodes. */
+
 import { withSpare } from '../../../model/nodes/cluster.js';
 import { isFifo } from '../../../model/nodes/network.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { randomSequence } from '../../base/random.js';
 import { ModelError } from '../../engine/general/model-error.js';
-import type { GeneralSearchOptions } from '../../engine/general/search.js';
 import { NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
-import type { LargerRuns } from '../../engine/general/nodes/projection/random-runs.js';
 import {
+  type LargerRuns,
   addRandomRuns,
   SPARE,
   takeLargerRuns,
 } from '../../engine/general/nodes/projection/random-runs.js';
-import type { RecordedRuns } from '../../engine/general/nodes/projection/run-recorder.js';
-import { RunRecorder } from '../../engine/general/nodes/projection/run-recorder.js';
-import type { ProtocolSearchResult } from '../../engine/general/protocol.js';
-import { searchProtocol } from '../../engine/general/protocol.js';
+import {
+  type RecordedRuns,
+  RunRecorder,
+} from '../../engine/general/nodes/projection/run-recorder.js';
+import { type ProtocolSearchResult, searchProtocol } from '../../engine/general/protocol.js';
+import type { GeneralSearchOptions } from '../../engine/general/search.js';
 import type { JsonObject, VectorFile } from '../table/format.js';
-import type { NodeCases, NodeCoverage } from './node-cases.js';
-import { NodeCaseBuilder } from './node-cases.js';
+import { type NodeCases, type NodeCoverage, NodeCaseBuilder } from './node-cases.js';
 import { buildNodeFile } from './node-file.js';
 import { casesOfRuns } from './run-cases.js';
-import type { CaseSet } from './step-table.js';
-import { StepTable } from './step-table.js';
+import { type CaseSet, StepTable } from './step-table.js';
 
 export const DEFAULT_MAX_FILE_BYTES = 4 * 2 ** 20;
 /** The share of a file that is reserved for the runs at larger bounds. */

@@ -2,21 +2,20 @@
  * Chooses the cases for one node by the W-method: a run to a local transition, the transition, and
  * then each suffix that identifies the resulting local state.
  */
-import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow, randomSequence } from '../../base/random.js';
-import { visitPaced } from '../../engine/general/pacer.js';
-import type { TransitionClass } from '../../engine/general/nodes/projection/local-transitions.js';
-import { localTransitionsOf } from '../../engine/general/nodes/projection/local-transitions.js';
+
+import { type RandomNumbers, randomBelow, randomSequence } from '../../base/random.js';
+import {
+  type TransitionClass,
+  localTransitionsOf,
+} from '../../engine/general/nodes/projection/local-transitions.js';
 import type { NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
-import type { Position } from '../../engine/general/nodes/projection/positions.js';
-import { Positions } from '../../engine/general/nodes/projection/positions.js';
+import { type Position, Positions } from '../../engine/general/nodes/projection/positions.js';
 import type { RecordedRuns } from '../../engine/general/nodes/projection/run-recorder.js';
 import { LOCAL } from '../../engine/general/nodes/views.js';
-import type { Word } from '../cases/separating-words.js';
-import { removePrefixes } from '../cases/separating-words.js';
+import { visitPaced } from '../../engine/general/pacer.js';
+import { type Word, removePrefixes } from '../cases/separating-words.js';
 import { Identifiers } from './identifiers.js';
-import type { CasePrefix, CaseSet, StepTable } from './step-table.js';
-import { BYTES_PER_STEP } from './step-table.js';
+import { type CasePrefix, type CaseSet, type StepTable, BYTES_PER_STEP } from './step-table.js';
 
 /** The work for a transition grows with the number of rivals, so more local states are sampled. */
 export const MAX_RIVALS = 500;

@@ -1,9 +1,14 @@
 /** Assembles the vector file of one node from its cases. */
+
 import type { Word } from '../cases/separating-words.js';
-import type { GroupEntry, JsonObject, VectorFile } from '../table/format.js';
-import { VECTORS_FORMAT, VECTORS_VERSION } from '../table/format.js';
-import type { CaseSet, StepTable } from './step-table.js';
-import { MODEL_RULE } from './step-table.js';
+import {
+  type GroupEntry,
+  type JsonObject,
+  type VectorFile,
+  VECTORS_FORMAT,
+  VECTORS_VERSION,
+} from '../table/format.js';
+import { type CaseSet, type StepTable, MODEL_RULE } from './step-table.js';
 
 const RULES = {
   [MODEL_RULE]: 'The node must send exactly the messages of one outcome that the model allows.',

@@ -1,4 +1,5 @@
 /** The README of a folder of vectors from a user's model. It states what the cases guarantee. */
+
 import { count } from '../../base/base.js';
 import { SPARE } from '../../engine/general/nodes/projection/random-runs.js';
 import { MAX_SUFFIX_LENGTH } from './identifiers.js';

@@ -1,15 +1,12 @@
 /** Turns one node's part of each random run into a case. */
-import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow } from '../../base/random.js';
-import type { Exchange } from '../../engine/general/nodes/projection/positions.js';
-import { Positions } from '../../engine/general/nodes/projection/positions.js';
+
+import { type RandomNumbers, randomBelow } from '../../base/random.js';
+import { type Exchange, Positions } from '../../engine/general/nodes/projection/positions.js';
 import type { LargerRuns } from '../../engine/general/nodes/projection/random-runs.js';
 import { LOCAL } from '../../engine/general/nodes/views.js';
 import { visitPaced } from '../../engine/general/pacer.js';
-import type { Word } from '../cases/separating-words.js';
-import { removePrefixes } from '../cases/separating-words.js';
-import type { CasePrefix, CaseSet, StepTable } from './step-table.js';
-import { BYTES_PER_STEP } from './step-table.js';
+import { type Word, removePrefixes } from '../cases/separating-words.js';
+import { type CasePrefix, type CaseSet, type StepTable, BYTES_PER_STEP } from './step-table.js';
 
 /** Adds runs until the cases take about `maxBytes`. Yields every few milliseconds. */
 export function* casesOfRuns(

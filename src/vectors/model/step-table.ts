@@ -2,13 +2,13 @@
  * Turns a node's inputs and answers into the steps of a vector file. A step is an input together with
  * the answers that the model allows at that point, so one input can occur in several steps.
  */
+
 import { displayOf } from '../../../model/nodes/text.js';
 import { hashOfText } from '../../engine/general/fingerprint.js';
-import { canonicalText } from '../../engine/general/plain-data.js';
 import type { NodeInput } from '../../engine/general/nodes/projection/lifted-call.js';
-import type { NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
-import { SILENCE } from '../../engine/general/nodes/projection/node-machine.js';
+import { type NodeMachine, SILENCE } from '../../engine/general/nodes/projection/node-machine.js';
 import type { Exchange } from '../../engine/general/nodes/projection/positions.js';
+import { canonicalText } from '../../engine/general/plain-data.js';
 import type { Word } from '../cases/separating-words.js';
 import type { InputEntry, OutputEntry } from '../table/format.js';
 

@@ -2,9 +2,9 @@
  * Derives the conditions on an acceptor's messages. Each condition is found by evaluating one of the
  * model's guards on a history that holds a single earlier message.
  */
+
 import { allows } from '../../../model/guard.js';
-import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
-import type { History } from '../../../model/history.js';
+import { EMPTY_HISTORY, addReply, type History } from '../../../model/history.js';
 import {
   hiddenVoteWasPossible,
   promiseKept,
@@ -17,10 +17,15 @@ import { range } from '../../../model/util/lists.js';
 import type { Prohibition, Requirement } from './format.js';
 import { LITERAL_BALLOTS as notation, acceptorName } from './notation.js';
 import { possiblePromises } from './possible-promises.js';
-import type { OutputConditions, Role } from './role.js';
-import { distinctBy, toModelVote, valueIndex } from './role.js';
-import type { ClusterShape, Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
-import { inputsOf } from './steps.js';
+import { type OutputConditions, type Role, distinctBy, toModelVote, valueIndex } from './role.js';
+import {
+  type ClusterShape,
+  type Input,
+  type PromiseOutput,
+  type SlotVote,
+  type TestCase,
+  inputsOf,
+} from './steps.js';
 
 type Decision = Extract<Input, { kind: 'decided' }>;
 

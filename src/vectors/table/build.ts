@@ -3,22 +3,32 @@
  * cases. The union is sound, because each listed justification or conflict holds in any history. It
  * is complete, because each case contributes all justifications that can occur in that case.
  */
+
 import { groupBy, range } from '../../../model/util/lists.js';
 import { ABILITY_SENTENCES, formatRulesFor, ruleExplanation } from './explanations.js';
-import type {
-  Ability,
-  GroupEntry,
-  OutputEntry,
-  Prohibition,
-  Requirement,
-  VectorFile,
-  WaitEntry,
+import {
+  type Ability,
+  type GroupEntry,
+  type OutputEntry,
+  type Prohibition,
+  type Requirement,
+  type VectorFile,
+  type WaitEntry,
+  VECTORS_FORMAT,
+  VECTORS_VERSION,
 } from './format.js';
-import { VECTORS_FORMAT, VECTORS_VERSION } from './format.js';
 import type { OutputConditions, Role } from './role.js';
 import { inputText, waitText } from './step-text.js';
-import type { CaseGroup, Input, Step, TestCase, Wait } from './steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, inputsOf } from './steps.js';
+import {
+  type CaseGroup,
+  type Input,
+  type Step,
+  type TestCase,
+  type Wait,
+  AWKWARD_VALUES,
+  LEADER_COUNT,
+  inputsOf,
+} from './steps.js';
 
 const FIRST_WIDE_BALLOT = 2 ** 31;
 

@@ -4,11 +4,14 @@
  * nothing. Each visible message that such a reply would contradict then conflicts with the proposal
  * or decision, unless the node did not need that reply.
  */
+
 import { majorities } from '../../../model/quorum.js';
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
-import type { AnyOf, Choice, Proposal } from './colocated-slot.js';
 import {
+  type AnyOf,
+  type Choice,
+  type Proposal,
   ADOPTION_RULE,
   ownBallotsBelow,
   ownVote,
@@ -19,10 +22,19 @@ import {
 import { knownVotesOf, proofsOfChoice } from './decisions.js';
 import { leaderRole } from './leader-role.js';
 import { COLOCATED_BALLOTS as notation, acceptorName } from './notation.js';
-import type { OutputConditions, Role } from './role.js';
-import { distinctBy } from './role.js';
-import type { ClusterShape, Input, Slot, SlotVote, TestCase } from './steps.js';
-import { LEADER_COUNT, OWN_ACCEPTOR, PROMISE_SLOTS, inputsOf, isOwnBallot } from './steps.js';
+import { type OutputConditions, type Role, distinctBy } from './role.js';
+import {
+  type ClusterShape,
+  type Input,
+  type Slot,
+  type SlotVote,
+  type TestCase,
+  LEADER_COUNT,
+  OWN_ACCEPTOR,
+  PROMISE_SLOTS,
+  inputsOf,
+  isOwnBallot,
+} from './steps.js';
 
 const isOwnFact = (name: string): boolean => name.startsWith(acceptorName(OWN_ACCEPTOR));
 

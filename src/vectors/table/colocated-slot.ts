@@ -19,23 +19,33 @@
  * opposite entry under `promise-kept`. traces/vectors/colocated/node-3.json has both entries, with
  * further exceptions from other cases. traces/vectors/README.md explains the names.
  */
+
 import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
 import { adoptsHighest } from '../../../model/leader.js';
-import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
-import { keepsChosenVote, passesOnProposal } from '../../../model/rules/substitute-reports.js';
+import {
+  type SubstituteContext,
+  keepsChosenVote,
+  passesOnProposal,
+} from '../../../model/rules/substitute-reports.js';
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
 import { hidesVote } from './acceptor-role.js';
-import type { KnownVote } from './decisions.js';
-import { knownVoteName } from './decisions.js';
+import { type KnownVote, knownVoteName } from './decisions.js';
 import type { Prohibition } from './format.js';
 import { voteFact } from './leader-role.js';
 import { COLOCATED_BALLOTS as notation, RELATIVE_BALLOTS, slotSuffix } from './notation.js';
-import type { OutputConditions } from './role.js';
-import { toModelVote, valueIndex } from './role.js';
-import type { Input, Output, PromiseOutput, Slot, SlotVote } from './steps.js';
-import { LEADER_COUNT, OWN_ACCEPTOR, isOwnBallot } from './steps.js';
+import { type OutputConditions, toModelVote, valueIndex } from './role.js';
+import {
+  type Input,
+  type Output,
+  type PromiseOutput,
+  type Slot,
+  type SlotVote,
+  LEADER_COUNT,
+  OWN_ACCEPTOR,
+  isOwnBallot,
+} from './steps.js';
 
 /** Holds if all the names in one of its lists have been seen. */
 export type AnyOf = readonly (readonly string[])[];

@@ -1,12 +1,10 @@
 /** Derives the conditions on the decisions of leaders and learners from the model's guards. */
+
 import { allows } from '../../../model/guard.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { membersOf, setOf } from '../../../model/quorum.js';
+import { type Quorums, membersOf, setOf } from '../../../model/quorum.js';
 import { decisionHasQuorum, decisionStable } from '../../../model/rules/cluster-rules.js';
-import type { Notation } from './notation.js';
-import { acceptorName } from './notation.js';
-import type { OutputConditions } from './role.js';
-import { distinctBy, toModelVote, valueIndex } from './role.js';
+import { type Notation, acceptorName } from './notation.js';
+import { type OutputConditions, distinctBy, toModelVote, valueIndex } from './role.js';
 import type { Input, Output, SlotVote } from './steps.js';
 
 /** A vote that an input announces or reports. */

@@ -1,4 +1,5 @@
 /** The sentences that a runner prints to explain a failure or a skipped case. */
+
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Ability, Assumption, VectorFile } from './format.js';
 

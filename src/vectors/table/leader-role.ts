@@ -2,23 +2,38 @@
  * Derives the conditions on a leader's messages. For each proposal, it evaluates the model's guard on
  * every quorum of promises in the case, and lists the quorums under which the guard holds.
  */
+
 import { allows } from '../../../model/guard.js';
-import type { LeaderKnowledge, ProposalContext } from '../../../model/leader.js';
-import { lenientLeader } from '../../../model/leader.js';
-import type { Quorums } from '../../../model/quorum.js';
-import { majorities, membersOf } from '../../../model/quorum.js';
+import {
+  type LeaderKnowledge,
+  type ProposalContext,
+  lenientLeader,
+} from '../../../model/leader.js';
+import { type Quorums, majorities, membersOf } from '../../../model/quorum.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
 import { endingPhase1Early, isConclusive } from '../../../model/rules/report-rules.js';
 import type { Ballot } from '../../../model/types.js';
 import { combinationsOf, range } from '../../../model/util/lists.js';
-import type { KnownVote } from './decisions.js';
-import { decisionConditions, knownVoteName, knownVotesOf, proofsOfChoice } from './decisions.js';
+import {
+  type KnownVote,
+  decisionConditions,
+  knownVoteName,
+  knownVotesOf,
+  proofsOfChoice,
+} from './decisions.js';
 import { RELATIVE_BALLOTS as notation, acceptorName, slotSuffix, valueName } from './notation.js';
-import type { OutputConditions, Role } from './role.js';
-import { distinctBy, toModelVote, valueIndex } from './role.js';
-import type { ClusterShape, Input, Slot, SlotVote, TestCase } from './steps.js';
-import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
+import { type OutputConditions, type Role, distinctBy, toModelVote, valueIndex } from './role.js';
+import {
+  type ClusterShape,
+  type Input,
+  type Slot,
+  type SlotVote,
+  type TestCase,
+  LEADER_COUNT,
+  NOOP,
+  inputsOf,
+} from './steps.js';
 
 /** A case's ballot `b - 1` is the leader's own ballot minus one, so no ballot lies in between. */
 const { mayAccept } = usingKnownValues(

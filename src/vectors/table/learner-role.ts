@@ -1,11 +1,11 @@
 /** The conditions on a learner's decisions. */
+
 import { majorities } from '../../../model/quorum.js';
 import { range } from '../../../model/util/lists.js';
 import { decisionConditions, knownVotesOf } from './decisions.js';
 import { LITERAL_BALLOTS as notation, acceptorName } from './notation.js';
 import type { Role } from './role.js';
-import type { ClusterShape } from './steps.js';
-import { inputsOf } from './steps.js';
+import { type ClusterShape, inputsOf } from './steps.js';
 
 export function learnerRole({ acceptors, slots }: ClusterShape): Role {
   const quorums = majorities(acceptors);

@@ -1,8 +1,8 @@
 /** Names inputs and outputs, and converts them to JSON. traces/vectors/README.md lists the names. */
+
 import type { Ballot } from '../../../model/types.js';
 import type { JsonObject } from './format.js';
-import type { Input, Output, SlotVote } from './steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT } from './steps.js';
+import { type Input, type Output, type SlotVote, AWKWARD_VALUES, LEADER_COUNT } from './steps.js';
 
 const NAME_BY_VALUE = new Map<string, string>(
   Object.entries(AWKWARD_VALUES).map(([name, value]) => [value, name]),

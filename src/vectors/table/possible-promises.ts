@@ -2,12 +2,12 @@
  * Lists the promises that an acceptor could legally send in a case. The list may include illegal
  * promises, which their conditions reject, but a promise that is missing from it is a violation.
  */
+
 import type { Ballot } from '../../../model/types.js';
 import { combinationsOf, range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from './notation.js';
 import { distinctBy } from './role.js';
-import type { Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
-import { inputsOf } from './steps.js';
+import { type Input, type PromiseOutput, type SlotVote, type TestCase, inputsOf } from './steps.js';
 
 /**
  * Keeps the table small. A case with more combinations must wait for its votes, and then only the

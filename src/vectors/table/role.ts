@@ -1,9 +1,17 @@
 /** The interface between a role's conditions and the table builder, and helpers for the conditions. */
+
 import type { Vote } from '../../../model/types.js';
 import type { Prohibition, Requirement, VectorFile } from './format.js';
 import type { Notation } from './notation.js';
-import type { Input, Output, SlotVote, TestCase } from './steps.js';
-import { AWKWARD_VALUES, LONG_WORD, NOOP } from './steps.js';
+import {
+  type Input,
+  type Output,
+  type SlotVote,
+  type TestCase,
+  AWKWARD_VALUES,
+  LONG_WORD,
+  NOOP,
+} from './steps.js';
 
 /**
  * The conditions on one output, among the events of one case. The builder merges the conditions

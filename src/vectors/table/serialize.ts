@@ -1,4 +1,5 @@
 /** Writes a vector file with one line per table entry and case, so that a change is a small diff. */
+
 import type { GroupEntry, VectorFile } from './format.js';
 
 const json = JSON.stringify;

@@ -1,9 +1,17 @@
 /** Describes inputs and waits in words. A runner prints these texts for the steps of a failure. */
+
 import { groupBy } from '../../../model/util/lists.js';
-import type { Notation } from './notation.js';
-import { acceptorName } from './notation.js';
-import type { AcceptorInput, AcceptorReply, Input, Output, SlotVote, Wait } from './steps.js';
-import { AWKWARD_VALUES, repeatsReplies } from './steps.js';
+import { type Notation, acceptorName } from './notation.js';
+import {
+  type AcceptorInput,
+  type AcceptorReply,
+  type Input,
+  type Output,
+  type SlotVote,
+  type Wait,
+  AWKWARD_VALUES,
+  repeatsReplies,
+} from './steps.js';
 
 /** Longer lists of slots or votes lose their middle. */
 const MAX_LIST_LENGTH = 6;

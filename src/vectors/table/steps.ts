@@ -1,4 +1,5 @@
 /** The inputs, outputs and waits from which the generators build test cases. */
+
 import type { Ballot } from '../../../model/types.js';
 import type { Ability, Assumption } from './format.js';
 

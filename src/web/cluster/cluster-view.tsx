@@ -1,8 +1,8 @@
 /** Shows the nodes of a trace, a schedule or a user's model as cards, with the messages on their way to each. */
+
 import { useRef } from 'preact/hooks';
 import { useMessagePaths } from './message-paths.js';
-import type { Scene, SceneMessage, SceneNode } from './scene.js';
-import { messageKeyOf } from './scene.js';
+import { type Scene, type SceneMessage, type SceneNode, messageKeyOf } from './scene.js';
 
 export function ClusterView({ scene }: { readonly scene: Scene }) {
   const picture = useRef<HTMLDivElement>(null);

@@ -2,9 +2,10 @@
  * Lists the messages between leaders and acceptors at one step of a trace. A request is in flight
  * until a step answers it. No event records the receipt of a reply, so a reply arrives at once.
  */
+
 import type { Names } from '../../../model/types.js';
-import { shortValueName } from '../run/config.js';
 import type { Playback, PlaybackRow } from '../playback/playback.js';
+import { shortValueName } from '../run/config.js';
 import type { SceneMessage } from './scene.js';
 
 /** A trace does not record losses, so a request older than this many steps counts as lost. */

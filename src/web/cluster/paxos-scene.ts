@@ -1,14 +1,18 @@
 /** Builds the scene for one step of a Paxos trace. */
-import type { History } from '../../../model/history.js';
-import { highestPromise, highestVote } from '../../../model/history.js';
+
+import { type History, highestPromise, highestVote } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
-import { NO_BALLOT } from '../../../model/types.js';
+import { type Names, NO_BALLOT } from '../../../model/types.js';
 import type { Lane, Playback } from '../playback/playback.js';
 import { shortValueName } from '../run/config.js';
 import { repliesAt, requestsAt, sendsRequest } from './paxos-messages.js';
-import type { Scene, SceneFact, SceneGroup, SceneNode } from './scene.js';
-import { markChanges } from './scene.js';
+import {
+  type Scene,
+  type SceneFact,
+  type SceneGroup,
+  type SceneNode,
+  markChanges,
+} from './scene.js';
 
 const listOrNone = (items: readonly string[]): string => items.join(', ') || 'none';
 

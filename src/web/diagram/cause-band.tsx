@@ -1,7 +1,7 @@
 /** Highlights a step in which a node goes wrong, in the timeline and in the exported figure. */
+
 import type { PlaybackRow } from '../playback/playback.js';
-import type { DiagramLayout } from './geometry.js';
-import { ROW_HEIGHT } from './geometry.js';
+import { type DiagramLayout, ROW_HEIGHT } from './geometry.js';
 
 const FRAME_SIZE = 36;
 

@@ -2,15 +2,16 @@
  * Exports a run as a self-contained SVG figure for a paper or slide, with the same event symbols as
  * the teaching page.
  */
+
 import { render } from 'preact';
-import { PALETTE } from '../../report/html/palette.js';
 import { truncateText } from '../../base/truncate-text.js';
+import { PALETTE } from '../../report/html/palette.js';
+import type { Playback } from '../playback/playback.js';
+import { runOutcomeAt } from '../playback/text-export.js';
+import { CauseBand } from './cause-band.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { Glyph } from './glyph.js';
-import { CauseBand } from './cause-band.js';
 import { markOf } from './marks.js';
-import { runOutcomeAt } from '../playback/text-export.js';
-import type { Playback } from '../playback/playback.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 
 const LANE_WIDTH = 64;

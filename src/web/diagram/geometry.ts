@@ -2,11 +2,10 @@
  * Computes the geometry of the space-time diagram. Coordinates are in diagram units, in which one
  * row is 40 units high; the page scales them with its font size.
  */
+
 import { arrowPath } from '../../report/html/arrow.js';
-import { followersOf } from '../playback/playback.js';
-import type { PlaybackRow } from '../playback/playback.js';
-import type { Corner } from './route.js';
-import { bendsAround, xOnLine } from './route.js';
+import { followersOf, type PlaybackRow } from '../playback/playback.js';
+import { type Corner, bendsAround, xOnLine } from './route.js';
 
 export const ROW_HEIGHT = 40;
 /**

@@ -1,6 +1,7 @@
 /**
  * Renders the symbols for steps. Colour is never the only cue: a step has a shape and text.
  */
+
 import type { JSX } from 'preact';
 import type { Names } from '../../../model/types.js';
 import type { PlaybackRow } from '../playback/playback.js';

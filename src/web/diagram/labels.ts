@@ -1,4 +1,5 @@
 /** The short labels and the colours that the pictures give to values and ballots. */
+
 import type { Ballot, Names, Value } from '../../../model/types.js';
 import { LOG_NAMES, REGISTER_NAMES } from '../run/config.js';
 import { MAX_LABEL_LENGTH } from '../run/value-labels.js';

@@ -1,4 +1,5 @@
 /** Tells the steps in which a node goes wrong from the later violations that follow from them. */
+
 import type { PlaybackRow } from '../playback/playback.js';
 
 /** A violation is `wrong`, and not an `effect`, if no earlier step is known to be its cause. */

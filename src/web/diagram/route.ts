@@ -1,4 +1,5 @@
 /** Routes a message arrow around the symbols of the steps between its two ends. */
+
 import type { Point } from '../../report/html/arrow.js';
 
 /** A corner that an arrow must pass on its right (side 1) or on its left (side -1). */

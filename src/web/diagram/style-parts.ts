@@ -2,6 +2,7 @@
  * The styles of the individual page components. Elements that may be empty reserve their space, so
  * the layout does not shift between steps.
  */
+
 import { DIAGRAM_STYLE } from './style-figure.js';
 
 export const COMPONENT_STYLE = `

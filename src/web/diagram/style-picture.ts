@@ -1,4 +1,5 @@
 /** The styles of the picture of a model run, and of the ballot table. Colour always means a value. */
+
 import { LABEL_SHARE, REMARK_SHARE, TRAVEL_MS } from './dimensions.js';
 
 export const PICTURE_STYLE = `

@@ -2,8 +2,9 @@
  * The complete style sheet of the teaching page, for light and dark themes and for screens from
  * phones to projectors.
  */
-import { PALETTE } from '../../report/html/palette.js';
+
 import { TRACE_SECTION_STYLE } from '../../report/html/html-style.js';
+import { PALETTE } from '../../report/html/palette.js';
 import { ALGORITHM_STYLE } from './style-algorithm.js';
 import { CLUSTER_STYLE } from './style-cluster.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';

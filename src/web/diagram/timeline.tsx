@@ -2,12 +2,13 @@
  * Renders the timeline: the list of steps and, beside it, the space-time diagram. Only the visible
  * rows are rendered.
  */
+
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { Glyph } from './glyph.js';
-import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
-import { CauseBand } from './cause-band.js';
-import { markOf } from './marks.js';
 import type { TimelinePlayback } from '../playback/playback.js';
+import { CauseBand } from './cause-band.js';
+import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
+import { Glyph } from './glyph.js';
+import { markOf } from './marks.js';
 import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
 
 /**

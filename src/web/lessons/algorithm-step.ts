@@ -1,14 +1,12 @@
 /** Relates a step of a run to the algorithm: which parts it follows, and which are broken. */
-import { withoutSpoilers } from '../playback/playback.js';
-import type { PlaybackRow } from '../playback/playback.js';
+
+import { withoutSpoilers, type PlaybackRow } from '../playback/playback.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { enabledMutants } from '../run/config.js';
 import type { RunAction } from '../run/run-action.js';
-import type { Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
+import { type Run, executeRun } from '../run/run.js';
 import { propertyVerdicts } from '../run/verdicts.js';
-import type { PartName } from './algorithm.js';
-import { algorithmOf } from './algorithm.js';
+import { type PartName, algorithmOf } from './algorithm.js';
 
 interface Requirement {
   readonly kind: 'Rule' | 'Invariant';

@@ -2,9 +2,9 @@
  * States Paxos phase by phase, as "Paxos Made Simple" does, and files the model's rules and
  * invariants under the phases. Their wording comes from the model.
  */
+
 import { registerLeader } from '../../../model/register.js';
-import type { PaxosRuleId } from '../../../model/rules/rules.js';
-import { ruleNamed } from '../../../model/rules/rules.js';
+import { type PaxosRuleId, ruleNamed } from '../../../model/rules/rules.js';
 import type { ClusterConfig } from '../run/config.js';
 
 export type PartName =

@@ -2,12 +2,11 @@
  * The challenges that follow the lessons. Each challenge disables one Paxos rule, and the user
  * tries to get two values chosen in as few steps as the shortest known counterexample.
  */
+
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import type { ClusterConfig } from '../run/config.js';
-import { DEFAULT_CONFIG } from '../run/config.js';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../run/config.js';
 import { isModelAction } from '../run/run-action.js';
-import type { Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
+import { type Run, executeRun } from '../run/run.js';
 import { propertyVerdicts } from '../run/verdicts.js';
 
 /** The mutant IDs of the challenges, easiest first. */

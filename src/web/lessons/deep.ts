@@ -2,6 +2,7 @@
  * Lessons 7 to 12: durable votes, common implementation bugs, flexible quorums, and an acceptor
  * that is safe but never makes progress.
  */
+
 import type { Lesson } from './lesson.js';
 
 export const ADVANCED_LESSONS: readonly Lesson[] = [

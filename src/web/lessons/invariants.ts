@@ -1,11 +1,15 @@
 /** Chooses the invariants that stand beside the picture, and words them plainly. */
+
 import { highestPromise } from '../../../model/history.js';
 import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import { hasFaultyLearner } from '../run/config.js';
-import type { Execution, Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
-import type { InvariantStatus, PropertyVerdict } from '../run/verdicts.js';
-import { propertyVerdicts, statusAt } from '../run/verdicts.js';
+import { type Execution, type Run, executeRun } from '../run/run.js';
+import {
+  type InvariantStatus,
+  type PropertyVerdict,
+  propertyVerdicts,
+  statusAt,
+} from '../run/verdicts.js';
 
 export interface ShownInvariant {
   readonly name: string;

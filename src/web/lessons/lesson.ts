@@ -1,8 +1,7 @@
 /** Defines a lesson: one or more scripted runs, with a question and its answer. */
-import type { RunAction } from '../run/run-action.js';
-import { parseRunAction } from '../run/run-action.js';
-import type { ClusterConfig } from '../run/config.js';
-import { DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
+
+import { type ClusterConfig, DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
+import { type RunAction, parseRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 
 /**

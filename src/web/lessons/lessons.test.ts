@@ -1,11 +1,24 @@
 import { describe, expect, it } from 'vitest';
+import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
+import type { MessageHistory } from '../../../model/learner.js';
+import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { safetyPropertyNames, propertyNamed } from '../../../model/properties/invariants.js';
-import type { MessageHistory } from '../../../model/learner.js';
 import type { Synod } from '../../../model/synod.js';
+import { explore } from '../../engine/paxos/engine.js';
+import { buildDuelGraph } from '../../engine/paxos/liveness/duel-graph.js';
+import { replayLasso } from '../../engine/paxos/liveness/duel-replay.js';
+import { findLasso } from '../../engine/paxos/liveness/lasso.js';
 import { sampleOf } from '../../testing/sample.js';
-import type { ClusterConfig } from '../run/config.js';
-import { enabledMutants, namesOfConfig, protocolOf } from '../run/config.js';
+import { concealCell, hasDisagreement, buildBallotTable } from '../playback/ballot-table.js';
+import { type Playback, withoutSpoilers } from '../playback/playback.js';
+import { playbackOfRun } from '../playback/run-playback.js';
+import { runOutcomeAt } from '../playback/text-export.js';
+import { type ClusterConfig, enabledMutants, namesOfConfig, protocolOf } from '../run/config.js';
+import { readLink, writeLink } from '../run/link.js';
+import { serializeRunAction } from '../run/run-action.js';
+import { executeRun, clusterAt } from '../run/run.js';
+import { propertyVerdicts } from '../run/verdicts.js';
 import {
   CHALLENGE_MUTANT_IDS,
   runOfChallenge,
@@ -13,23 +26,8 @@ import {
   stepsToDisagreement,
 } from './challenge.js';
 import { runOfLesson, runOfAnswer } from './lesson.js';
-import { LESSON_OUTCOMES } from './testing/outcomes.js';
 import { LESSONS } from './lessons.js';
-import { executeRun, clusterAt } from '../run/run.js';
-import { readLink, writeLink } from '../run/link.js';
-import { runOutcomeAt } from '../playback/text-export.js';
-import type { Playback } from '../playback/playback.js';
-import { withoutSpoilers } from '../playback/playback.js';
-import { playbackOfRun } from '../playback/run-playback.js';
-import { replayLasso } from '../../engine/paxos/liveness/duel-replay.js';
-import { explore } from '../../engine/paxos/engine.js';
-import { buildDuelGraph } from '../../engine/paxos/liveness/duel-graph.js';
-import { findLasso } from '../../engine/paxos/liveness/lasso.js';
-import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/liveness/dueling-leaders.js';
-import { serializeRunAction } from '../run/run-action.js';
-import { concealCell, hasDisagreement, buildBallotTable } from '../playback/ballot-table.js';
-import { propertyVerdicts } from '../run/verdicts.js';
+import { LESSON_OUTCOMES } from './testing/outcomes.js';
 
 const lessonRunAt = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[run - 1]!;
 

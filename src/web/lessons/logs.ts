@@ -3,6 +3,7 @@
  * steps below, the letters x, z and u stand for the commands of slots 1 to 3, and y, w and v for
  * their no-ops.
  */
+
 import type { Lesson } from './lesson.js';
 
 export const LOG_LESSONS: readonly Lesson[] = [

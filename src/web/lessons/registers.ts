@@ -2,6 +2,7 @@
  * Lessons 13 and 14: how a register whose value changes, as in lightweight transactions, can lose
  * an update.
  */
+
 import type { Lesson } from './lesson.js';
 
 export const REGISTER_LESSONS: readonly Lesson[] = [

@@ -1,8 +1,8 @@
 /** The main screen for the runs of a user's model, and for the schedules of a cluster. */
+
 import type { PlaybackRow } from '../playback/playback.js';
 import type { GeneralRuns } from '../views/general-run.js';
-import type { SteppingProps } from './run-steps.js';
-import { RunSteps } from './run-steps.js';
+import { type SteppingProps, RunSteps } from './run-steps.js';
 
 export function ModelPage({
   model: { runs, selectedIndex },

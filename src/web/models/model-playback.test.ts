@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ModelRun } from '../playback/model-file.js';
-import { loadModelRuns } from '../playback/model-file.js';
+import { type ModelRun, loadModelRuns } from '../playback/model-file.js';
 import { changesAt, playbackOfModelRun } from './model-playback.js';
 import { pingReport } from './testing/ping-report.js';
 

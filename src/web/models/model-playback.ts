@@ -1,15 +1,18 @@
 /** Prepares a run of a node model for display: its timeline, scenes and changes of state. */
+
 import { displayOf, typeNameOf } from '../../../model/nodes/text.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import { plural } from '../../base/base.js';
 import { isObject } from '../../base/objects.js';
 import type { Scene, SceneMessage } from '../cluster/scene.js';
-import type { StateChange, StepDescription } from '../playback/general-steps.js';
-import { PLAIN_ROW, plainTimeline } from '../playback/general-steps.js';
-import type { ModelRun, ModelState } from '../playback/model-file.js';
-import { localStatesOf } from '../playback/model-file.js';
-import type { PlaybackRow } from '../playback/playback.js';
-import { NO_MESSAGES_TEXT } from '../playback/playback.js';
+import {
+  type StateChange,
+  type StepDescription,
+  PLAIN_ROW,
+  plainTimeline,
+} from '../playback/general-steps.js';
+import { type ModelRun, type ModelState, localStatesOf } from '../playback/model-file.js';
+import { type PlaybackRow, NO_MESSAGES_TEXT } from '../playback/playback.js';
 import type { GeneralRun } from '../views/general-run.js';
 import { changesBetween, factsOf } from './state-changes.js';
 

@@ -1,4 +1,5 @@
 /** The viewer for general runs: the timeline, the nodes, and what happens in the current step. */
+
 import { useMemo, useState } from 'preact/hooks';
 import { toPrintable } from '../../trace/parse/show.js';
 import { ClusterView } from '../cluster/cluster-view.js';
@@ -6,8 +7,7 @@ import { Timeline } from '../diagram/timeline.js';
 import { buildBallotTable } from '../playback/ballot-table.js';
 import { NO_FOCUS } from '../playback/focus.js';
 import type { GeneralSteps, StateChange, StepDescription } from '../playback/general-steps.js';
-import type { StepControls } from '../views/controls.js';
-import { Controls } from '../views/controls.js';
+import { type StepControls, Controls } from '../views/controls.js';
 import type { NextAction } from '../views/flow.js';
 import type { GeneralRun, RunBallots } from '../views/general-run.js';
 import type { PageCommand } from '../views/page-state.js';

@@ -1,7 +1,7 @@
 /** Opens the schedules that `paxcheck drive --save` writes. */
+
 import { isScheduleText, readRecordedSchedule } from '../../schedule/schedule-file.js';
-import type { LogFile } from '../playback/trace-file.js';
-import { loadLogs } from '../playback/trace-file.js';
+import { type LogFile, loadLogs } from '../playback/trace-file.js';
 import type { GeneralRun } from '../views/general-run.js';
 import { playbackOfSchedule } from './schedule-playback.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Schedule } from '../../schedule/schedule.js';
 import { readSchedule } from '../../schedule/schedule-file.js';
+import type { Schedule } from '../../schedule/schedule.js';
 import { loadSchedules } from './schedule-files.js';
 import { playbackOfSchedule } from './schedule-playback.js';
 import { messageText } from './schedule-text.js';

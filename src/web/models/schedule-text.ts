@@ -1,13 +1,14 @@
 /** Short texts for the messages, actions and events of a schedule. */
+
 import { typeNameOf } from '../../../model/nodes/text.js';
 import { restoreExactNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import { formatNodeAction, sentTextOf, shortenMessage } from '../../report/schedule/action-text.js';
-import type { Envelope, NodeAction } from '../../schedule/schedule.js';
-import { describeEventWithSource } from '../../report/text/event.js';
 import { truncateText } from '../../base/truncate-text.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { formatNodeAction, sentTextOf, shortenMessage } from '../../report/schedule/action-text.js';
 import { hasMessage } from '../../report/schedule/schedule-history.js';
+import { describeEventWithSource } from '../../report/text/event.js';
+import type { Envelope, NodeAction } from '../../schedule/schedule.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { valueText } from './state-changes.js';
 
 const MAX_NAME_CHARS = 24;

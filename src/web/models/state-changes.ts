@@ -1,4 +1,5 @@
 /** Compares a node's states before and after a step. */
+
 import { displayOf } from '../../../model/nodes/text.js';
 import { restoreExactNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';

@@ -1,12 +1,11 @@
 /** Lists the messages between leaders and acceptors at one moment of a model run. */
+
 import { valueColour, valueLabel } from '../diagram/labels.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
 import type { Delivery } from '../run/run-action.js';
-import type { Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
-import type { RequestInFlight } from '../run/traffic.js';
-import { requestTakenBy, requestsInFlightAfter } from '../run/traffic.js';
+import { type Run, executeRun } from '../run/run.js';
+import { type RequestInFlight, requestTakenBy, requestsInFlightAfter } from '../run/traffic.js';
 import type { Moment } from './moment.js';
 
 export interface Envelope {

@@ -1,4 +1,5 @@
 /** Draws the insides of the picture's nodes and messages. Each also has its state in hidden words. */
+
 import type { Envelope } from './envelopes.js';
 import type { AcceptorFigure, LeaderFigure, Progress } from './picture.js';
 

@@ -1,4 +1,5 @@
 /** Places the picture's nodes in rows, and each message on a free part of its wire. Lengths are in em. */
+
 import { LABEL_SHARE, REMARK_SHARE } from '../diagram/dimensions.js';
 import type { Envelope } from './envelopes.js';
 import type { Picture } from './picture.js';

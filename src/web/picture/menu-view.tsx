@@ -1,4 +1,5 @@
 /** The menu that opens at a node or a message. */
+
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { RunAction } from '../run/run-action.js';
 import type { Box, Field } from './layout.js';

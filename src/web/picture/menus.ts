@@ -1,11 +1,19 @@
 /** Lists what the student can do to a node or a request, and why other things are not possible. */
-import type { ActionChoice } from '../run/choices.js';
-import { availableChoices, formatFalseConjunct, needsUnsentMessage } from '../run/choices.js';
+
+import {
+  type ActionChoice,
+  availableChoices,
+  formatFalseConjunct,
+  needsUnsentMessage,
+} from '../run/choices.js';
 import { reasonOf } from '../run/reasons.js';
-import type { Delivery, RunAction } from '../run/run-action.js';
-import { formatRequest, isSameRunAction } from '../run/run-action.js';
-import type { Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
+import {
+  type Delivery,
+  type RunAction,
+  formatRequest,
+  isSameRunAction,
+} from '../run/run-action.js';
+import { type Run, executeRun } from '../run/run.js';
 import { acceptorsDownAfter } from '../run/traffic.js';
 
 interface MenuItem {

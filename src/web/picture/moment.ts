@@ -2,6 +2,7 @@
  * The model delivers a request and its reply in one step. The picture divides that step: the
  * request travels, the acceptor changes and its reply travels, and then the leader knows.
  */
+
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { TRAVEL_MS } from '../diagram/dimensions.js';
 import type { RunAction } from '../run/run-action.js';

@@ -1,6 +1,13 @@
 /** Describes the nodes that the model leaves implicit: clients, replicas and the learner. */
+
 import { chosenVotes } from '../../../model/learner.js';
 import { messageHistoryOf } from '../../../model/synod.js';
+import {
+  type SceneFact,
+  type SceneMessage,
+  type SceneNode,
+  markChanges,
+} from '../cluster/scene.js';
 import type { ClientRequest } from '../lessons/lesson.js';
 import type { Playback } from '../playback/playback.js';
 import {
@@ -11,10 +18,7 @@ import {
   PAYMENT,
   paymentsIn,
 } from '../playback/replicas.js';
-import type { ClusterConfig } from '../run/config.js';
-import { hasFaultyLearner, leaderName, leaderOf } from '../run/config.js';
-import type { SceneFact, SceneMessage, SceneNode } from '../cluster/scene.js';
-import { markChanges } from '../cluster/scene.js';
+import { type ClusterConfig, hasFaultyLearner, leaderName, leaderOf } from '../run/config.js';
 
 export interface Participants {
   /** The whole run, including the causes that a lesson still hides. */

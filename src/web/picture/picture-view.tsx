@@ -1,4 +1,5 @@
 /** The picture of a model run. Its nodes and requests are buttons that open menus. */
+
 import type { ComponentChildren, RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { NodeCard } from '../cluster/cluster-view.js';
@@ -6,8 +7,7 @@ import type { RunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import type { Envelope } from './envelopes.js';
 import { Acceptor, Leader, Message } from './figures.js';
-import type { Box, Field, Layout } from './layout.js';
-import { layOut } from './layout.js';
+import { type Box, type Field, type Layout, layOut } from './layout.js';
 import { MenuView } from './menu-view.js';
 import { menuOfNode, menuOfRequest } from './menus.js';
 import type { Picture } from './picture.js';

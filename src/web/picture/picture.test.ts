@@ -6,14 +6,10 @@ import { playbackOfRun } from '../playback/run-playback.js';
 import { serializeRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { parseRun } from '../run/testing/parse-run.js';
-import type { Box } from './layout.js';
-import { layOut } from './layout.js';
-import type { Menu } from './menus.js';
-import { menuOfNode, menuOfRequest } from './menus.js';
-import type { Phase } from './moment.js';
-import { momentOf } from './moment.js';
-import type { Picture } from './picture.js';
-import { pictureAt } from './picture.js';
+import { type Box, layOut } from './layout.js';
+import { type Menu, menuOfNode, menuOfRequest } from './menus.js';
+import { type Phase, momentOf } from './moment.js';
+import { type Picture, pictureAt } from './picture.js';
 
 interface Options {
   readonly phase?: Phase;

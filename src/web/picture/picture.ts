@@ -1,19 +1,23 @@
 /** Says what the picture of a model run shows at one moment: its nodes, and the messages between them. */
+
 import { highestVote, maxBal } from '../../../model/history.js';
 import { includesQuorum, membersOf, setOf } from '../../../model/quorum.js';
-import type { Names, Vote } from '../../../model/types.js';
-import { NO_BALLOT } from '../../../model/types.js';
+import { type Names, type Vote, NO_BALLOT } from '../../../model/types.js';
 import type { SceneNode } from '../cluster/scene.js';
 import { ballotLabel, valueColour, valueLabel } from '../diagram/labels.js';
 import type { Playback } from '../playback/playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
 import type { Run } from '../run/run.js';
 import { acceptorsDownAfter } from '../run/traffic.js';
-import type { Envelope } from './envelopes.js';
-import { envelopesAt } from './envelopes.js';
+import { type Envelope, envelopesAt } from './envelopes.js';
 import type { Moment } from './moment.js';
-import type { Client, Participants } from './participants.js';
-import { clientMessages, clientsAt, learnersAt } from './participants.js';
+import {
+  type Client,
+  type Participants,
+  clientMessages,
+  clientsAt,
+  learnersAt,
+} from './participants.js';
 
 export interface DrawnValue {
   readonly label: string;

@@ -2,17 +2,16 @@
  * Computes the ballot table, which shows what each acceptor did or can still do in each ballot. All
  * entries are computed with the predicates of the Paxos model.
  */
-import { modelProfileOf } from '../../../model/profiles.js';
-import { createObstacleFinder } from '../../../model/rules/choosable.js';
-import type { Obstacle } from '../../../model/rules/choosable.js';
-import { findLosableUpdate } from '../../../model/rules/lost-updates.js';
+
 import { cannotVoteAt, maxBal } from '../../../model/history.js';
 import { chosenVotes, distinct } from '../../../model/learner.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { clusterInSlot, protocolInSlot } from '../../../model/properties/log.js';
-import { slotsOf } from '../../../model/slots.js';
-import type { Cluster, Synod } from '../../../model/synod.js';
 import { lostUpdate, observedBallots } from '../../../model/properties/register.js';
-import { messageHistoryOf } from '../../../model/synod.js';
+import { createObstacleFinder, type Obstacle } from '../../../model/rules/choosable.js';
+import { findLosableUpdate } from '../../../model/rules/lost-updates.js';
+import { slotsOf } from '../../../model/slots.js';
+import { type Cluster, type Synod, messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/types.js';
 
 export interface BallotCell {

@@ -1,7 +1,8 @@
 /** Shows a trace that has no ballot table as a general run, with one step for each event. */
-import { stringifyExactJson } from '../../base/exact-json.js';
+
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { count } from '../../base/base.js';
+import { stringifyExactJson } from '../../base/exact-json.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { asQuoted, eventAt } from '../../report/check/event-lookup.js';
@@ -10,10 +11,13 @@ import { findCause } from '../../report/check/summary.js';
 import { describeEventWithSource } from '../../report/text/event.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { GeneralSteps, StepDescription, StepList } from './general-steps.js';
-import { PLAIN_ROW } from './general-steps.js';
-import type { GlyphShape, PlaybackRow } from './playback.js';
-import { NO_MESSAGES_TEXT } from './playback.js';
+import {
+  type GeneralSteps,
+  type StepDescription,
+  type StepList,
+  PLAIN_ROW,
+} from './general-steps.js';
+import { type GlyphShape, type PlaybackRow, NO_MESSAGES_TEXT } from './playback.js';
 import { lanesOf } from './trace-playback.js';
 
 const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> = {

@@ -2,18 +2,29 @@
  * Finds the steps of a model run in which a node does something that a correct node cannot do. A
  * violated invariant is often only a later consequence of such a step.
  */
-import type { History } from '../../../model/history.js';
-import { highestPromise, maxBal } from '../../../model/history.js';
+
+import { type History, highestPromise, maxBal } from '../../../model/history.js';
 import type { PaxosRuleId } from '../../../model/rules/rules.js';
 import { slotOf } from '../../../model/slots.js';
-import type { Action, Cluster, Synod } from '../../../model/synod.js';
-import { actionsOf, blockers, localStep, messageHistoryOf } from '../../../model/synod.js';
-import type { Names, Reply } from '../../../model/types.js';
-import { sameVote } from '../../../model/types.js';
-import type { ClusterConfig } from '../run/config.js';
-import { enabledMutants, leaderName, leaderOf, namesOfConfig, protocolOf } from '../run/config.js';
-import type { ExecutedStep, Run } from '../run/run.js';
-import { executeRun } from '../run/run.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  actionsOf,
+  blockers,
+  localStep,
+  messageHistoryOf,
+} from '../../../model/synod.js';
+import { type Names, type Reply, sameVote } from '../../../model/types.js';
+import {
+  type ClusterConfig,
+  enabledMutants,
+  leaderName,
+  leaderOf,
+  namesOfConfig,
+  protocolOf,
+} from '../run/config.js';
+import { type ExecutedStep, type Run, executeRun } from '../run/run.js';
 import type { Fault } from './playback.js';
 
 interface FaultContext {

@@ -1,4 +1,5 @@
 /** Defines the steps of a general run: one that the page draws without knowing its protocol. */
+
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { PlaybackRow, TimelinePlayback } from './playback.js';
 

@@ -1,4 +1,5 @@
 /** Reads the runs of a node model from the output of `paxcheck explore --module FILE --json`. */
+
 import type { NodeAction, NodeState } from '../../../model/nodes/types.js';
 import { isNestedDeeperThan, isObject } from '../../base/objects.js';
 

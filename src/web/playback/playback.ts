@@ -2,6 +2,7 @@
  * Defines a playback: a model run or a trace, prepared for display as one row per step. Both the
  * step list and the diagram are rendered from a playback.
  */
+
 import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';

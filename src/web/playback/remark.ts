@@ -1,9 +1,13 @@
 /** Says in a few words what a row of the ballot table has chosen, or still may. */
-import type { Names } from '../../../model/types.js';
-import { showValueOf } from '../../../model/types.js';
+
+import { type Names, showValueOf } from '../../../model/types.js';
 import { REGISTER_NAMES } from '../run/config.js';
-import type { BallotRow, BallotTable, ValueOutlook } from './ballot-table.js';
-import { hasDisagreement } from './ballot-table.js';
+import {
+  type BallotRow,
+  type BallotTable,
+  type ValueOutlook,
+  hasDisagreement,
+} from './ballot-table.js';
 
 export interface Remark {
   readonly text: string;

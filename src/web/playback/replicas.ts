@@ -1,4 +1,5 @@
 /** What the replicas of a replicated log execute. The model itself ends where a value is chosen. */
+
 import { chosenVotes, distinct } from '../../../model/learner.js';
 import { slotOf, slotsOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';

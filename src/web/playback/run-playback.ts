@@ -1,25 +1,30 @@
 /**
  * Converts a run of the Paxos model to a playback, the step-by-step form that the page displays.
  */
-import { includesQuorum, setOf } from '../../../model/quorum.js';
-import type { AcceptorSet } from '../../../model/quorum.js';
-import type { Synod, Transition } from '../../../model/synod.js';
-import { proposalContext } from '../../../model/synod.js';
-import type { Names, Reply, Vote } from '../../../model/types.js';
-import { showValueOf } from '../../../model/types.js';
+
+import { includesQuorum, setOf, type AcceptorSet } from '../../../model/quorum.js';
+import { type Synod, type Transition, proposalContext } from '../../../model/synod.js';
+import { type Names, type Reply, type Vote, showValueOf } from '../../../model/types.js';
 import { describeOutcomes, describeStep } from '../../report/text/run.js';
-import type { RunAction } from '../run/run-action.js';
-import { formatRequest, formatRunAction, modelActionOf } from '../run/run-action.js';
-import { acceptorsDownAfter } from '../run/traffic.js';
-import { leaderName, leaderOf, shortValueName } from '../run/config.js';
-import type { ClusterConfig } from '../run/config.js';
+import { leaderName, leaderOf, shortValueName, type ClusterConfig } from '../run/config.js';
 import { describeLostState, describeRestart } from '../run/restart-text.js';
-import type { Run, ExecutedStep } from '../run/run.js';
-import { clusterAt, executeRun } from '../run/run.js';
-import { findFaults } from './faults.js';
-import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
-import { NO_MESSAGES_TEXT } from './playback.js';
+import {
+  type RunAction,
+  formatRequest,
+  formatRunAction,
+  modelActionOf,
+} from '../run/run-action.js';
+import { type Run, type ExecutedStep, clusterAt, executeRun } from '../run/run.js';
+import { acceptorsDownAfter } from '../run/traffic.js';
 import { firstViolationsByStep } from '../run/verdicts.js';
+import { findFaults } from './faults.js';
+import {
+  type Lane,
+  type PlaybackRow,
+  type GlyphShape,
+  type Playback,
+  NO_MESSAGES_TEXT,
+} from './playback.js';
 
 const playbackCache = new WeakMap<Run, Playback>();
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import { iframeSnippet, isLocalUrl, shareLink } from '../run/share.js';
-import { runOutcomeAt, formatRunTable } from './text-export.js';
 import { playbackOfRun } from './run-playback.js';
+import { runOutcomeAt, formatRunTable } from './text-export.js';
 
 const playback = playbackOfRun(runOfLesson(LESSONS[8]!.runs[0]));
 

@@ -1,14 +1,13 @@
 /** Exports a run as a Markdown or LaTeX table of its steps, followed by its outcome. */
-import { modelProfileOf } from '../../../model/profiles.js';
+
 import { chosenVotes, distinct } from '../../../model/learner.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { lostUpdate, observedBallots } from '../../../model/properties/register.js';
 import { slotOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';
-import type { Vote } from '../../../model/types.js';
-import { showValueOf } from '../../../model/types.js';
-import type { Playback } from './playback.js';
-import { aliasedValueText } from './playback.js';
+import { type Vote, showValueOf } from '../../../model/types.js';
 import { escapeControls } from '../../trace/parse/show.js';
+import { type Playback, aliasedValueText } from './playback.js';
 
 export interface RunOutcome {
   /** True if two values are chosen or an update is lost. */

@@ -1,18 +1,16 @@
 /** Reads and checks the user's log files in the browser, as `paxcheck check` does. */
-import { isMultiPaxos, traceProfileOf } from '../../trace/wire/profiles.js';
-import { groupParts } from '../../trace/parts.js';
+
+import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import { formatTraceTitle } from '../../report/check/check-report.js';
-import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
-import type { Trace } from '../../trace/trace.js';
-import { TraceReader, collectTrace } from '../../trace/trace.js';
-import type { TracePlayback } from './trace-playback.js';
 import { findCause } from '../../report/check/summary.js';
-import { playbackOfTrace } from './trace-playback.js';
-import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
+import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
+import { groupParts } from '../../trace/parts.js';
+import { type Trace, TraceReader, collectTrace } from '../../trace/trace.js';
+import { isMultiPaxos, traceProfileOf } from '../../trace/wire/profiles.js';
 import { stepsOfEvents } from './event-steps.js';
 import type { GeneralSteps } from './general-steps.js';
 import { MAX_PAGE_EVENTS } from './limits.js';
+import { type TracePlayback, playbackOfTrace } from './trace-playback.js';
 
 export interface LogFile {
   readonly name: string;

@@ -4,34 +4,30 @@ import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { slotOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
+import { projectSlot } from '../../convert/one-slot.js';
+import { traceIn } from '../../testing/stored.nodejs.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 import { buildHeader } from '../../testing/traces.js';
 import { nodesWith } from '../../trace-generator/headers.js';
-import { parseRunAction } from '../run/run-action.js';
-import { DEFAULT_CONFIG, configFromOrigin } from '../run/config.js';
-import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import { runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import type { TraceOrigin } from '../run/origin.js';
-import { impactRunOf } from '../run/origin.js';
+import { DEFAULT_CONFIG, configFromOrigin } from '../run/config.js';
+import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
+import { type TraceOrigin, impactRunOf } from '../run/origin.js';
+import { parseRunAction } from '../run/run-action.js';
+import { type Run, clusterAt, executeRun } from '../run/run.js';
+import { findShortestRun } from '../run/shortest.js';
 import {
   INITIAL_PAGE_STATE,
   stepCountOf,
   currentRun,
   reducePageState,
 } from '../views/page-state.js';
-import type { Run } from '../run/run.js';
-import { clusterAt, executeRun } from '../run/run.js';
-import { playbackOfRun } from './run-playback.js';
-import { findShortestRun } from '../run/shortest.js';
-import type { Playback } from './playback.js';
-import { aliasedValueText, followersOf } from './playback.js';
 import { buildBallotTable } from './ballot-table.js';
-import type { LoadedTrace } from './trace-file.js';
-import { projectSlot } from '../../convert/one-slot.js';
-import { traceIn } from '../../testing/stored.nodejs.js';
+import { type Playback, aliasedValueText, followersOf } from './playback.js';
+import { playbackOfRun } from './run-playback.js';
+import { type LoadedTrace, loadLogs } from './trace-file.js';
 import { playbackOfTrace } from './trace-playback.js';
-import { loadLogs } from './trace-file.js';
-import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 /**
  * The sampling interval for corpus traces: every 16th trace is tested, or every trace if

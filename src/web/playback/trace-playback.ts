@@ -2,32 +2,33 @@
  * Converts a trace to a playback, the step-by-step form that the page displays, so that the trace
  * can be drawn like a run of the model.
  */
-import { stringifyExactJson } from '../../base/exact-json.js';
-import { synod, initialCluster } from '../../../model/synod.js';
-import type { Cluster } from '../../../model/synod.js';
+
+import { synod, initialCluster, type Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
-import { createCheckerContext } from '../../check/rules/context.js';
-import type { CheckerContext } from '../../check/rules/context.js';
+import { stringifyExactJson } from '../../base/exact-json.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { compileTrace } from '../../check/rules/compile.js';
-import type { CompiledTrace } from '../../check/rules/compile.js';
 import { checkEvent } from '../../check/rules/check-event.js';
+import { compileTrace, type CompiledTrace } from '../../check/rules/compile.js';
+import { createCheckerContext, type CheckerContext } from '../../check/rules/context.js';
 import { findStoredLines } from '../../check/rules/stored-lines.js';
 import { findSingleDecreeCauses } from '../../convert/causes.js';
-import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
 import { indexOfLine } from '../../report/check/event-lookup.js';
 import { formatLineReference } from '../../report/check/places.js';
-import type { Trace, TracedEvent } from '../../trace/trace.js';
-import { positionInTrace } from '../../trace/trace.js';
+import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
 import { shortenWithDigest, toPrintable } from '../../trace/parse/show.js';
+import { type Trace, type TracedEvent, positionInTrace } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { TraceOrigin } from '../run/origin.js';
-import { traceOriginOf } from '../run/origin.js';
-import type { ValueLabeler } from '../run/value-labels.js';
-import { createValueLabeler, isAlias } from '../run/value-labels.js';
-import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
-import { NO_MESSAGES_TEXT, violationsUpTo } from './playback.js';
+import { type TraceOrigin, traceOriginOf } from '../run/origin.js';
+import { type ValueLabeler, createValueLabeler, isAlias } from '../run/value-labels.js';
+import {
+  type Lane,
+  type PlaybackRow,
+  type GlyphShape,
+  type Playback,
+  NO_MESSAGES_TEXT,
+  violationsUpTo,
+} from './playback.js';
 
 /** The maximum number of node lanes that fit in the diagram. */
 const MAX_LANES = 24;

@@ -1,12 +1,14 @@
 /**
  * The cluster settings panel: the protocol, the cluster size, the quorums and the enabled mutants.
  */
-import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
+
 import { blockedBy } from '../../../model/guard.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
+import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { range } from '../../../model/util/lists.js';
-import type { ClusterConfig, ProtocolComponent } from '../run/config.js';
 import {
+  type ClusterConfig,
+  type ProtocolComponent,
   CONFIG_LIMITS,
   availableMutants,
   enabledMutants,

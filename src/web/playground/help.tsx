@@ -1,8 +1,9 @@
 /** The help panel, which lists the keyboard shortcuts and explains the diagram's glyphs. */
+
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { Glyph } from '../diagram/glyph.js';
-import { KEY_BINDINGS } from '../views/keys.js';
 import type { GlyphShape } from '../playback/playback.js';
+import { KEY_BINDINGS } from '../views/keys.js';
 
 const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] = [
   ['prepare', 'A leader sends a prepare. The number is the ballot.'],

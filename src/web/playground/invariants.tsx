@@ -2,9 +2,9 @@
  * The invariants panel. It shows whether each property holds at the current step, and explains the
  * property that the user selects.
  */
+
 import { useState } from 'preact/hooks';
-import type { InvariantStatus, PropertyVerdict } from '../run/verdicts.js';
-import { statusAt } from '../run/verdicts.js';
+import { type InvariantStatus, type PropertyVerdict, statusAt } from '../run/verdicts.js';
 
 interface InvariantsProps {
   readonly verdicts: readonly PropertyVerdict[];

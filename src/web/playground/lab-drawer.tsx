@@ -2,20 +2,20 @@
  * The Lab drawer, which holds the advanced tools: cluster settings, search, export, file loading
  * and invariants.
  */
+
 import type { ComponentChildren } from 'preact';
+import { playbackOfRun } from '../playback/run-playback.js';
+import { listChoices } from '../run/choices.js';
 import { parseRunAction } from '../run/run-action.js';
-import { ConfigView } from './config.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import { propertyVerdicts } from '../run/verdicts.js';
 import { Drawer } from '../views/drawer.js';
+import { type PageCommand, type PageState, currentRun } from '../views/page-state.js';
+import { ShareView } from '../views/share.js';
+import { ConfigView } from './config.js';
 import { HelpView } from './help.js';
 import { InvariantsView } from './invariants.js';
-import { listChoices } from '../run/choices.js';
-import type { PageCommand, PageState } from '../views/page-state.js';
-import { currentRun } from '../views/page-state.js';
-import { clusterAt, executeRun } from '../run/run.js';
-import { playbackOfRun } from '../playback/run-playback.js';
 import { SearchView } from './search.js';
-import { ShareView } from '../views/share.js';
-import { propertyVerdicts } from '../run/verdicts.js';
 
 interface LabDrawerProps {
   readonly state: PageState;

@@ -1,4 +1,5 @@
 /** The panel for opening or pasting the user's own log files, which never leave the browser. */
+
 import { useState } from 'preact/hooks';
 
 export function OpenLogsView({

@@ -2,18 +2,18 @@
  * The panel that searches for the shortest run that reaches a selected goal, such as two chosen
  * values. The search runs in a web worker, so the page stays responsive.
  */
+
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
-import { formatRunAction, serializeRunAction } from '../run/run-action.js';
-import type { SearchGoal } from '../run/goal.js';
-import { describeGoal } from '../run/goal.js';
 import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
+import { type SearchGoal, describeGoal } from '../run/goal.js';
+import { formatRunAction, serializeRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
-import { withRestarts } from '../run/traffic.js';
 import type { WorkerMessage } from '../run/search-worker.js';
 import type { SearchOutcome, SearchRequest } from '../run/shortest.js';
+import { withRestarts } from '../run/traffic.js';
 
 interface SearchProps {
   readonly run: Run;

@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { chosenVotes } from '../../../model/learner.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import { nextAutomaticAction } from './automatic.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun } from './run.js';
+import { type Run, clusterAt, executeRun } from './run.js';
 import { parseRun } from './testing/parse-run.js';
 import { withRestarts } from './traffic.js';
 

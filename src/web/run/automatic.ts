@@ -1,12 +1,11 @@
 /** Chooses the steps of a cluster that runs by itself. */
+
 import { includesQuorum, setOf } from '../../../model/quorum.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { availableChoices, stateChangingChoices } from './choices.js';
-import type { ClusterConfig } from './config.js';
-import { leaderOf } from './config.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun } from './run.js';
+import { type ClusterConfig, leaderOf } from './config.js';
+import { type Run, clusterAt, executeRun } from './run.js';
 import { acceptorsDownAfter, requestsInFlightAfter } from './traffic.js';
 
 /** A leader proposes once in each slot of its newest ballot, and prefers a value of its own. */

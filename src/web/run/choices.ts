@@ -2,15 +2,20 @@
  * Lists the actions that can be taken next in a run, and explains why the remaining actions are
  * blocked. The Paxos model supplies both.
  */
+
 import type { FailedConjunct } from '../../../model/guard.js';
-import type { Action, Cluster, Synod } from '../../../model/synod.js';
-import { actionsOf, blockers, take } from '../../../model/synod.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  actionsOf,
+  blockers,
+  take,
+} from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
+import { type ClusterConfig, leaderName, leaderOf } from './config.js';
 import { formatRunAction } from './run-action.js';
-import type { ClusterConfig } from './config.js';
-import { leaderName, leaderOf } from './config.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun } from './run.js';
+import { type Run, clusterAt, executeRun } from './run.js';
 import { acceptorsDownAfter } from './traffic.js';
 
 export interface ActionChoice {

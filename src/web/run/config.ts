@@ -2,21 +2,17 @@
  * The cluster configuration that the page shows, as plain data. Links store it, and the settings
  * panel edits it.
  */
+
 import { log, logAcceptor } from '../../../model/log.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
+import { type Mutant, synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import { flexible, majorities } from '../../../model/quorum.js';
-import type { Quorums } from '../../../model/quorum.js';
+import { flexible, majorities, type Quorums } from '../../../model/quorum.js';
 import { register } from '../../../model/register.js';
-import type { Synod } from '../../../model/synod.js';
-import { synod } from '../../../model/synod.js';
-import type { Names, Value, Vote } from '../../../model/types.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
-import type { TraceOrigin } from './origin.js';
-import { namesFromOrigin, protocolFromOrigin } from './origin.js';
+import { type Synod, synod } from '../../../model/synod.js';
+import { type Names, type Value, type Vote, PLAIN_NAMES } from '../../../model/types.js';
+import { type TraceOrigin, namesFromOrigin, protocolFromOrigin } from './origin.js';
 
 /** Majority quorums, or the quorum sizes for phase 1 and phase 2. */
 export type QuorumChoice = 'majority' | readonly [phase1: number, phase2: number];

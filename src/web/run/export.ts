@@ -1,12 +1,12 @@
 /**
  * Exports a run as a trace, or exports one acceptor's inputs as a test case for an implementation.
  */
-import { PLAIN_NAMES } from '../../../model/types.js';
+
 import type { Transition } from '../../../model/synod.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
-import type { Run } from './run.js';
-import { executeRun } from './run.js';
+import { type Run, executeRun } from './run.js';
 
 /** Serializes the run as an NDJSON trace for `paxcheck check`. */
 export function serializeRunAsTrace(run: Run, title: string): string {

@@ -1,16 +1,16 @@
 /**
  * Defines the goals, such as two chosen values, for which the page can search for a shortest run.
  */
+
 import {
   safetyPropertyNames,
   propertiesOf as protocolProperties,
 } from '../../../model/properties/invariants.js';
 import { CanChoose } from '../../../model/properties/possibility.js';
 import type { Possibility, Property } from '../../../model/properties/properties.js';
-import type { Action, Synod } from '../../../model/synod.js';
-import { isEnabled } from '../../../model/synod.js';
-import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
+import { type Action, type Synod, isEnabled } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
+import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import { REGISTER_NAMES } from './config.js';
 import { formatRunAction } from './run-action.js';
 

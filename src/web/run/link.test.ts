@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseRunAction, serializeRunAction } from './run-action.js';
 import { DEFAULT_CONFIG } from './config.js';
 import { readLink, writeLink } from './link.js';
-import { randomRun } from './testing/random-run.js';
+import { parseRunAction, serializeRunAction } from './run-action.js';
 import { clusterAt, executeRun } from './run.js';
+import { randomRun } from './testing/random-run.js';
 
 const randomNumberLists = fc.noBias(
   fc.array(

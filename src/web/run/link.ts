@@ -2,13 +2,16 @@
  * Encodes a run in a readable URL hash with a state checksum, as in
  * `#cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1&at=1&state=0123abcd`.
  */
+
 import type { Cluster } from '../../../model/synod.js';
-import type { RunAction } from './run-action.js';
-import { parseRunAction, serializeRunAction } from './run-action.js';
-import type { ClusterConfig, QuorumChoice } from './config.js';
-import { DEFAULT_CONFIG, normalizeConfig } from './config.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun, validPrefix } from './run.js';
+import {
+  type ClusterConfig,
+  type QuorumChoice,
+  DEFAULT_CONFIG,
+  normalizeConfig,
+} from './config.js';
+import { type RunAction, parseRunAction, serializeRunAction } from './run-action.js';
+import { type Run, clusterAt, executeRun, validPrefix } from './run.js';
 
 /** The run and the current step, as decoded from a shared URL. */
 export interface ParsedLink {

@@ -1,6 +1,6 @@
 /** Describes how a mutant differs from the reference protocol. */
-import type { AcceptorMachine } from '../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../model/acceptor.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../model/acceptor.js';
 import { referenceLeader } from '../../../model/leader.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { ruleNamed } from '../../../model/rules/rules.js';

@@ -2,21 +2,21 @@
  * Converts the cluster state after a trace line into the starting point of a model run. In that
  * run, all nodes behave correctly.
  */
+
 import type { Quorums } from '../../../model/quorum.js';
+import { createCorrectProtocol, type SearchBounds } from '../../../model/rules/correct-protocol.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/types.js';
+import {
+  type ContinuationStart,
+  continuationStartOf,
+} from '../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { CheckerContext } from '../../check/rules/context.js';
-import { isComplete } from '../../check/rules/context.js';
 import type { CompiledTrace } from '../../check/rules/compile.js';
-import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
-import type { SearchBounds } from '../../../model/rules/correct-protocol.js';
-import type { ContinuationStart } from '../../check/diagnosis/impact-search.js';
-import { continuationStartOf } from '../../check/diagnosis/impact-search.js';
+import { type CheckerContext, isComplete } from '../../check/rules/context.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { ValueLabeler } from './value-labels.js';
-import { createValueLabeler } from './value-labels.js';
+import { type ValueLabeler, createValueLabeler } from './value-labels.js';
 
 /**
  * The starting point of a model run that continues from a trace. It is plain data, so that it can

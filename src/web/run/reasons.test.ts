@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { initialCluster, take } from '../../../model/synod.js';
 import { listChoices } from './choices.js';
-import type { ClusterConfig } from './config.js';
 import {
+  type ClusterConfig,
   DEFAULT_CONFIG,
   availableMutants,
   namesOfConfig,

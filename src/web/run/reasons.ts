@@ -1,4 +1,5 @@
 /** Says in words why an action is blocked or would be rejected. */
+
 import type { FailedConjunct } from '../../../model/guard.js';
 
 /** The meaning of each guard condition when it is false, by the condition's name in the model. */

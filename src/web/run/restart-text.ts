@@ -1,6 +1,6 @@
 /** Describes the state that an acceptor lost in a crash or discarded voluntarily. */
-import type { Names, Vote } from '../../../model/types.js';
-import { NO_BALLOT, showVote } from '../../../model/types.js';
+
+import { type Names, type Vote, NO_BALLOT, showVote } from '../../../model/types.js';
 
 interface ReferenceVariables {
   readonly promised: number;

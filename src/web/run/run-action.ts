@@ -2,9 +2,9 @@
  * Defines the steps of a run on the page: the model's actions, and faults that leave the model's
  * state unchanged.
  */
+
 import type { Action } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
-import { PLAIN_NAMES, showValueOf } from '../../../model/types.js';
+import { type Names, PLAIN_NAMES, showValueOf } from '../../../model/types.js';
 
 /** An action that delivers a prepare or an accept to an acceptor. */
 export type Delivery = Extract<Action, { kind: 'promise' | 'vote' }>;

@@ -2,14 +2,20 @@
  * Defines a run as a cluster configuration and a list of steps, and executes runs on the Paxos
  * model. The teaching page derives all its views of a run from that execution.
  */
-import type { Cluster, Synod, Transition } from '../../../model/synod.js';
-import { actionsOf, blockers, initialCluster, take } from '../../../model/synod.js';
+
+import {
+  type Cluster,
+  type Synod,
+  type Transition,
+  actionsOf,
+  blockers,
+  initialCluster,
+  take,
+} from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
-import type { RunAction } from './run-action.js';
-import { isModelAction, isSameRunAction, modelActionOf } from './run-action.js';
-import type { ClusterConfig } from './config.js';
-import { namesOfConfig, protocolOf } from './config.js';
+import { type ClusterConfig, namesOfConfig, protocolOf } from './config.js';
 import { reasonOf } from './reasons.js';
+import { type RunAction, isModelAction, isSameRunAction, modelActionOf } from './run-action.js';
 
 export interface Run {
   readonly config: ClusterConfig;

@@ -2,8 +2,8 @@
  * The search worker. It receives one request, posts progress messages and then the result. The page
  * cancels a search by terminating the worker.
  */
-import type { SearchOutcome, SearchRequest } from './shortest.js';
-import { findShortestRun } from './shortest.js';
+
+import { type SearchOutcome, type SearchRequest, findShortestRun } from './shortest.js';
 
 export type WorkerMessage =
   | { readonly kind: 'progress'; readonly states: number; readonly length: number }

@@ -1,16 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../engine/reference-explorer.js';
-import { REGISTER_NAMES } from './config.js';
 import { isEnabled } from '../../../model/synod.js';
+import { explore } from '../../engine/reference-explorer.js';
+import { REGISTER_NAMES, DEFAULT_CONFIG, protocolOf, type ClusterConfig } from './config.js';
+import { type SearchGoal, describeGoal, goalProperties } from './goal.js';
 import { parseRunAction } from './run-action.js';
-import { DEFAULT_CONFIG, protocolOf } from './config.js';
-import type { ClusterConfig } from './config.js';
-import type { SearchGoal } from './goal.js';
-import { describeGoal, goalProperties } from './goal.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun } from './run.js';
-import type { SearchOutcome, SearchRequest } from './shortest.js';
-import { findShortestRun } from './shortest.js';
+import { type Run, clusterAt, executeRun } from './run.js';
+import { type SearchOutcome, type SearchRequest, findShortestRun } from './shortest.js';
 import { propertyVerdicts } from './verdicts.js';
 
 function runSearch(request: SearchRequest): SearchOutcome {

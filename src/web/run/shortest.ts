@@ -2,18 +2,17 @@
  * Finds the shortest run to a goal, using the breadth-first search of `paxcheck explore`. It runs
  * in the page's worker.
  */
+
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
-import { buildCounterexample } from '../../engine/paxos/counterexample/run.js';
 import { Search } from '../../engine/paxos/bfs/search.js';
-import { buildStateSpace } from '../../engine/paxos/space/space.js';
 import { reorderForReading } from '../../engine/paxos/counterexample/reorder.js';
+import { buildCounterexample } from '../../engine/paxos/counterexample/run.js';
+import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { type SearchGoal, goalProperties, symmetryForGoal } from './goal.js';
 import { serializeRunAction } from './run-action.js';
-import type { SearchGoal } from './goal.js';
-import { goalProperties, symmetryForGoal } from './goal.js';
-import type { Run } from './run.js';
-import { clusterAt, executeRun } from './run.js';
+import { type Run, clusterAt, executeRun } from './run.js';
 
 /**
  * The default limit on explored states. A search takes a few seconds to reach the limit, and the

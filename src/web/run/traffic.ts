@@ -1,6 +1,12 @@
 /** What the page knows beyond the model's state: the requests in flight, and who is down. */
-import type { Delivery, RunAction } from './run-action.js';
-import { isModelAction, isSameRunAction, modelActionOf } from './run-action.js';
+
+import {
+  type Delivery,
+  type RunAction,
+  isModelAction,
+  isSameRunAction,
+  modelActionOf,
+} from './run-action.js';
 
 export interface RequestInFlight {
   /** Tells copies of a request apart. */

@@ -1,4 +1,5 @@
 /** Evaluates every property along a run, recording the step and reason of its first violation. */
+
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Execution, ExecutedStep } from './run.js';

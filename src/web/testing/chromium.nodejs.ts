@@ -2,6 +2,7 @@
  * Helpers for testing the built page in Chromium. `npm run test:page` supplies the page and the
  * browser through environment variables.
  */
+
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 

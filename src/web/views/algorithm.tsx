@@ -1,7 +1,7 @@
 /** The panel that states the whole algorithm and unfolds the part behind the current step. */
+
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { PartAtStep } from '../lessons/algorithm-step.js';
-import { algorithmAt } from '../lessons/algorithm-step.js';
+import { type PartAtStep, algorithmAt } from '../lessons/algorithm-step.js';
 import type { Run } from '../run/run.js';
 
 interface AlgorithmProps {

@@ -2,6 +2,7 @@
  * The step controls at the bottom of the page. Pressing the main button repeatedly takes the user
  * through a whole lesson.
  */
+
 import { useRef } from 'preact/hooks';
 import type { Playback } from '../playback/playback.js';
 import type { NextAction } from './flow.js';

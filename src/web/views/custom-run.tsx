@@ -2,6 +2,7 @@
  * The panel beside a run that the user builds outside a lesson. It holds the challenge text,
  * the mutant selector and the buttons that switch between alternative runs.
  */
+
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import {
@@ -12,8 +13,7 @@ import {
 } from '../lessons/challenge.js';
 import type { Run } from '../run/run.js';
 import { openRun } from './flow.js';
-import type { PageCommand, PageState } from './page-state.js';
-import { currentRun } from './page-state.js';
+import { type PageCommand, type PageState, currentRun } from './page-state.js';
 
 export function CustomRunPanel({
   state,

@@ -2,6 +2,7 @@
  * A drawer that overlays the main screen. The drawer takes the keyboard focus when it opens, and
  * returns the focus to the previous element when it closes.
  */
+
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 

@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { AnswerOption } from '../lessons/lesson.js';
-import { runOfLesson } from '../lessons/lesson.js';
+import { type AnswerOption, runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import { ANSWER_KEY } from '../lessons/testing/answers.js';
 import { actionsAfterAnswer, isFaultyConfig, lessonFlowOf, openAnswer } from './flow.js';
-import type { PageState } from './page-state.js';
-import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './page-state.js';
+import { type PageState, INITIAL_PAGE_STATE, currentRun, reducePageState } from './page-state.js';
 
 const goTo = (state: PageState, to: number): PageState =>
   reducePageState(state, { kind: 'go', to });

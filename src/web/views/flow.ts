@@ -2,19 +2,23 @@
  * Derives from the page state where the user is in a lesson and what the main button does next.
  * This module does not use the DOM.
  */
+
 import { blockedBy } from '../../../model/guard.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
-import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
-import { runOfLesson, runOfAnswer } from '../lessons/lesson.js';
 import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
+import { type LessonRun, type AnswerOption, runOfLesson, runOfAnswer } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { serializeRunAction } from '../run/run-action.js';
-import type { ClusterConfig } from '../run/config.js';
-import { DEFAULT_CONFIG, enabledMutants, quorumsFor } from '../run/config.js';
+import { type ClusterConfig, DEFAULT_CONFIG, enabledMutants, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';
+import { serializeRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
-import type { PageCommand, PageState } from './page-state.js';
-import { stepCountOf, currentRun, stateFromLink } from './page-state.js';
+import {
+  type PageCommand,
+  type PageState,
+  stepCountOf,
+  currentRun,
+  stateFromLink,
+} from './page-state.js';
 
 export interface NextAction {
   readonly label: string;

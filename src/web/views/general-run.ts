@@ -1,4 +1,5 @@
 /** Defines what the viewer in `models` shows: a run of a user's model, or a cluster's schedule. */
+
 import type { Scene } from '../cluster/scene.js';
 import type { GeneralSteps } from '../playback/general-steps.js';
 import type { Playback } from '../playback/playback.js';

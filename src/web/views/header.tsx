@@ -2,6 +2,7 @@
  * The page header. It holds the lesson navigation and the buttons for
  * presentation mode and for the panel of advanced tools (the Lab drawer).
  */
+
 import { LESSONS } from '../lessons/lessons.js';
 import { openLesson, openRun } from './flow.js';
 import type { PageCommand, PageState } from './page-state.js';

@@ -1,4 +1,5 @@
 /** The invariants beside the picture, under the step in which a node went wrong. */
+
 import type { ShownInvariant } from '../lessons/invariants.js';
 import type { Playback } from '../playback/playback.js';
 import { Cause } from './verdict.js';

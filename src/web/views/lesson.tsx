@@ -1,9 +1,9 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
-import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
-import { mutantsAfterFix } from '../lessons/lesson.js';
+
+import { type LessonRun, type AnswerOption, mutantsAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import type { LessonFlow } from './flow.js';
 import {
+  type LessonFlow,
   LAST_LESSON_TEXT,
   actionsAfterAnswer,
   hashOfState,
@@ -11,8 +11,7 @@ import {
   openLesson,
   openAnswer,
 } from './flow.js';
-import type { PageCommand, PageState } from './page-state.js';
-import { currentRun } from './page-state.js';
+import { type PageCommand, type PageState, currentRun } from './page-state.js';
 import { hasUrlFlag } from './url-flag.js';
 
 interface LessonProps {

@@ -2,17 +2,20 @@
  * The complete state of the page and its reducer. The reducer is pure: it uses no DOM, clock or
  * randomness.
  */
-import type { RunAction } from '../run/run-action.js';
-import { isSameRunAction } from '../run/run-action.js';
-import type { ClusterConfig } from '../run/config.js';
-import { DEFAULT_CONFIG, configFromOrigin, normalizeConfig } from '../run/config.js';
+
 import type { AnswerCell, AnswerOption } from '../lessons/lesson.js';
-import type { ParsedLink } from '../run/link.js';
-import type { TraceOrigin } from '../run/origin.js';
-import type { Run } from '../run/run.js';
-import { executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
 import type { PlaybackRow } from '../playback/playback.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
+import {
+  type ClusterConfig,
+  DEFAULT_CONFIG,
+  configFromOrigin,
+  normalizeConfig,
+} from '../run/config.js';
+import type { ParsedLink } from '../run/link.js';
+import type { TraceOrigin } from '../run/origin.js';
+import { type RunAction, isSameRunAction } from '../run/run-action.js';
+import { type Run, executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
 import { nextViolationStep } from '../run/verdicts.js';
 import type { GeneralRuns } from './general-run.js';
 

@@ -2,6 +2,7 @@
  * Shows the checker's report on a trace. It reuses the HTML of `check --format html`, which escapes
  * all text from the trace.
  */
+
 import { traceSection } from '../../report/html/html-trace.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 

@@ -1,14 +1,13 @@
 /** The picture of a model run above its ballot table, with toggles for the timeline and the algorithm. */
+
 import { useState } from 'preact/hooks';
 import { NodeCard } from '../cluster/cluster-view.js';
 import { Timeline } from '../diagram/timeline.js';
 import type { Moment } from '../picture/moment.js';
-import type { PictureControl } from '../picture/picture-view.js';
-import { PictureView } from '../picture/picture-view.js';
+import { type PictureControl, PictureView } from '../picture/picture-view.js';
 import { pictureAt } from '../picture/picture.js';
 import { AlgorithmPanel } from './algorithm.js';
-import type { ShownRun } from './shown-run.js';
-import { focusAt, tableAt } from './shown-run.js';
+import { type ShownRun, focusAt, tableAt } from './shown-run.js';
 import { BallotTableView } from './table.js';
 
 interface RunFigureProps {

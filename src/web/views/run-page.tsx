@@ -2,21 +2,19 @@
  * The main screen for a run of the model: the picture with its controls, and a side column with the
  * lesson or challenge and the invariants. trace.tsx is the equivalent for a loaded trace.
  */
+
 import { useMemo } from 'preact/hooks';
 import { invariantsAt } from '../lessons/invariants.js';
 import { LESSONS } from '../lessons/lessons.js';
 import { momentOf, usePhase } from '../picture/moment.js';
 import { availableChoices, stateChangingChoices } from '../run/choices.js';
 import type { RunAction } from '../run/run-action.js';
-import type { StepControls } from './controls.js';
-import { Controls } from './controls.js';
+import { type StepControls, Controls } from './controls.js';
 import { CustomRunPanel } from './custom-run.js';
-import type { LessonFlow } from './flow.js';
-import { openAnswer } from './flow.js';
+import { type LessonFlow, openAnswer } from './flow.js';
 import { InvariantList } from './invariant-list.js';
 import { LessonView } from './lesson.js';
-import type { PageCommand, PageState } from './page-state.js';
-import { currentRun } from './page-state.js';
+import { type PageCommand, type PageState, currentRun } from './page-state.js';
 import { RunFigure } from './run-figure.js';
 import { shownRunOf } from './shown-run.js';
 

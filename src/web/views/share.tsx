@@ -2,14 +2,15 @@
  * The export panel, which offers links, the page itself, an SVG figure, text tables and a trace
  * file.
  */
+
 import { useState } from 'preact/hooks';
 import { renderFigureSvg } from '../diagram/figure.js';
+import type { Playback } from '../playback/playback.js';
+import { formatRunTable } from '../playback/text-export.js';
 import { enabledMutants, describeCluster } from '../run/config.js';
 import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import type { Run } from '../run/run.js';
 import { iframeSnippet, isLocalUrl, shareLink, serializePage } from '../run/share.js';
-import { formatRunTable } from '../playback/text-export.js';
-import type { Playback } from '../playback/playback.js';
 
 interface ShareProps {
   readonly playback: Playback;

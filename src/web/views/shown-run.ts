@@ -1,18 +1,27 @@
 /** Decides how much of the current run the page shows, so that a lesson keeps its answer. */
+
 import type { InvariantScope } from '../lessons/invariants.js';
 import type { AnswerCell } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { PictureSource } from '../picture/picture.js';
-import type { BallotTable } from '../playback/ballot-table.js';
-import { buildBallotTable, cellKey, concealCell } from '../playback/ballot-table.js';
-import type { CellMark, TableFocus } from '../playback/focus.js';
-import { NO_FOCUS, stepDetailsAt, tableFocusOf } from '../playback/focus.js';
+import {
+  type BallotTable,
+  buildBallotTable,
+  cellKey,
+  concealCell,
+} from '../playback/ballot-table.js';
+import {
+  type CellMark,
+  type TableFocus,
+  NO_FOCUS,
+  stepDetailsAt,
+  tableFocusOf,
+} from '../playback/focus.js';
 import { withoutSpoilers } from '../playback/playback.js';
 import { withDoublePayment } from '../playback/replicas.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import type { LessonFlow } from './flow.js';
-import type { PageState } from './page-state.js';
-import { currentRun } from './page-state.js';
+import { type PageState, currentRun } from './page-state.js';
 
 export interface ShownRun extends PictureSource {
   /** True up to the step of an unanswered question. */

@@ -1,4 +1,5 @@
 // Over every step of every lesson and answer, what the page says must agree with the run.
+
 import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../model/slots.js';
 import type { Vote } from '../../../model/types.js';
@@ -7,8 +8,7 @@ import { LESSONS } from '../lessons/lessons.js';
 import { remarkOf } from '../playback/remark.js';
 import { clusterAt, executeRun } from '../run/run.js';
 import { lessonFlowOf, openAnswer, openLesson, stateFromHash } from './flow.js';
-import type { PageState } from './page-state.js';
-import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './page-state.js';
+import { type PageState, INITIAL_PAGE_STATE, currentRun, reducePageState } from './page-state.js';
 import { focusAt, shownRunOf, tableAt } from './shown-run.js';
 
 function screenOf(state: PageState) {

@@ -2,6 +2,7 @@
  * The main screen for a loaded trace: its verdict, its first violation and safety impact, and its
  * events step by step.
  */
+
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../base/base.js';
@@ -12,21 +13,19 @@ import { findCause } from '../../report/check/summary.js';
 import { ClusterView } from '../cluster/cluster-view.js';
 import { paxosSceneAt } from '../cluster/paxos-scene.js';
 import { Timeline } from '../diagram/timeline.js';
-import type { StepControls } from './controls.js';
-import { Controls } from './controls.js';
+import { buildBallotTable } from '../playback/ballot-table.js';
+import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
+import type { LoadedTrace } from '../playback/trace-file.js';
+import { type TracePlayback, titleOfLine } from '../playback/trace-playback.js';
+import { impactRunOf } from '../run/origin.js';
+import { type StepControls, Controls } from './controls.js';
 import { Drawer } from './drawer.js';
 import type { NextAction } from './flow.js';
-import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
-import { impactRunOf } from '../run/origin.js';
 import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
+import { ShareView } from './share.js';
 import { BallotTableView } from './table.js';
 import { VerdictBox } from './verdict.js';
-import { ShareView } from './share.js';
-import { buildBallotTable } from '../playback/ballot-table.js';
-import type { LoadedTrace } from '../playback/trace-file.js';
-import type { TracePlayback } from '../playback/trace-playback.js';
-import { titleOfLine } from '../playback/trace-playback.js';
 
 interface TracePageProps {
   readonly trace: LoadedTrace;

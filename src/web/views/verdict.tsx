@@ -1,11 +1,10 @@
 /** The verdict for the current step of a trace: what is chosen, which node went wrong, and which rule is violated. */
+
 import { modelProfileOf } from '../../../model/profiles.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { RULES } from '../../../model/rules/rules.js';
-import type { BallotTable } from '../playback/ballot-table.js';
-import { hasDisagreement } from '../playback/ballot-table.js';
-import type { Playback } from '../playback/playback.js';
-import { violationsUpTo } from '../playback/playback.js';
+import { type BallotTable, hasDisagreement } from '../playback/ballot-table.js';
+import { type Playback, violationsUpTo } from '../playback/playback.js';
 
 interface VerdictProps {
   readonly table: BallotTable;

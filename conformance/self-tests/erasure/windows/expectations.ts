@@ -1,4 +1,5 @@
 /** The assertions that the tests of simulated and of real runs share. */
+
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import * as checker from '../../../../src/index.js';

@@ -1,7 +1,7 @@
 /** Finds or plants a fault that the oracle proves, and locates its proof. */
+
 import fc from 'fast-check';
-import type { Run, RunEvent, RunGenerator } from '../run.js';
-import { without } from '../run.js';
+import { type Run, type RunEvent, type RunGenerator, without } from '../run.js';
 import { provenFaultOf } from './oracle.js';
 
 /** Returns an event to insert after `event`, if it applies there. That need not be a fault. */

@@ -5,10 +5,10 @@
  * The checker must report the pairs in contradictions.ts as violations. For the further proofs
  * here, it only must not say `conforms`.
  */
+
 import { isContradictory, reportedBallot, valuesDiffer } from '../contradictions.js';
 import { profileOf } from '../profiles.js';
-import type { Run, RunEvent } from '../run.js';
-import { isDecision } from '../run.js';
+import { type Run, type RunEvent, isDecision } from '../run.js';
 
 type Events = readonly RunEvent[];
 type Proofs = Readonly<Record<string, (run: Run) => boolean>>;

@@ -1,4 +1,5 @@
 /** The runs that are cut into windows. */
+
 import { libraryRunOf } from '../library-runs.js';
 import type { RunGenerator } from '../run.js';
 import { SOURCES } from '../sources.js';

@@ -2,18 +2,14 @@
  * A window is a run whose start, end or both are cut off. No window of a healthy run may be blamed,
  * and none in which the oracle proves a fault may conform.
  */
+
 import fc from 'fast-check';
-import type { Case } from '../cases.js';
-import { cutsFor } from '../cases.js';
-import type { Erasure } from '../erasures.js';
-import { erase, firstWholeSlot } from '../erasures.js';
+import { type Case, cutsFor } from '../cases.js';
+import { type Erasure, erase, firstWholeSlot } from '../erasures.js';
 import type { Outcome } from '../late-starts.js';
-import type { Checker } from '../properties.js';
-import { blameOf, checkCase, falseBlame } from '../properties.js';
-import type { Order, Run, RunGenerator } from '../run.js';
-import { ORDERS, withSince } from '../run.js';
-import type { SurveyOptions } from '../survey.js';
-import { runSeedsOf } from '../survey.js';
+import { type Checker, blameOf, checkCase, falseBlame } from '../properties.js';
+import { type Order, type Run, type RunGenerator, ORDERS, withSince } from '../run.js';
+import { type SurveyOptions, runSeedsOf } from '../survey.js';
 import { faultyRunOf, proofRangeOf } from './faults.js';
 import { provenFaultOf } from './oracle.js';
 

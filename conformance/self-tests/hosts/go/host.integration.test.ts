@@ -1,4 +1,5 @@
 // Go nodes that use package variables, run by paxcheck itself.
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // What only the JavaScript host does: it replaces Node's own timers, and detects real I/O.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

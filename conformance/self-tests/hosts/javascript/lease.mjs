@@ -1,4 +1,5 @@
 // The lease node that ../README.md describes.
+
 import { serve } from './paxos-cluster/host.mjs';
 
 const DRIFT = 0.2;

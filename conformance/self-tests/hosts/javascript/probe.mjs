@@ -1,4 +1,5 @@
 // The probe that ../README.md describes. It uses Node's own clock, sleep and random numbers.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from './paxos-cluster/host.mjs';
 

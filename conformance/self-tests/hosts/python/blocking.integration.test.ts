@@ -1,4 +1,5 @@
 // A proposer that calls its acceptors in a blocking loop runs unedited, in a cluster and on vectors.
+
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // What only the Python host has to handle: asyncio's timers and tasks, blocking, and the garbage collector.
+
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

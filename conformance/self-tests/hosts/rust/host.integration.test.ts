@@ -1,4 +1,5 @@
 // Rust nodes that use statics, run by paxcheck itself.
+
 import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

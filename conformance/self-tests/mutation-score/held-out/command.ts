@@ -2,15 +2,13 @@
  * `npm run mutation-score -- held-out [subjects] [options]`: scores the vectors on leaders that were
  * not used for tuning. The random cluster alone decides which mutants are unsafe or stuck.
  */
+
 import { setTimeout } from 'node:timers/promises';
 import type { SourceMutant } from '../source/mutants.js';
-import type { ClusterSubject } from '../source/random-cluster.js';
-import { findDisagreement, findStall } from '../source/random-cluster.js';
-import type { RouteResult } from '../source/routes.js';
-import { loadVectorFiles, replayFiles } from '../source/routes.js';
+import { type ClusterSubject, findDisagreement, findStall } from '../source/random-cluster.js';
+import { type RouteResult, loadVectorFiles, replayFiles } from '../source/routes.js';
 import { createMutantCommand, refuseUnknownSubjects, selectMutants } from '../source/selection.js';
-import type { MutatedSubject } from '../source/subjects.js';
-import { mutateSubject } from '../source/subjects.js';
+import { type MutatedSubject, mutateSubject } from '../source/subjects.js';
 import { mutateGryadka } from './gryadka.js';
 
 const SUBJECTS = {

@@ -6,13 +6,12 @@
  * matches replies to calls, and stores the ballot. A ballot is a tick without its last part, `era`,
  * so a retry stays in its ballot until an acceptor refuses it.
  */
+
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { install, SUBJECTS } from '../../installers.mjs';
-import type { LoadedSource, MutatedSource } from '../source/mutants.js';
-import { mutateSource } from '../source/mutants.js';
-import type { MutatedSubject } from '../source/subjects.js';
-import { boundedStart } from '../source/subjects.js';
+import { type LoadedSource, type MutatedSource, mutateSource } from '../source/mutants.js';
+import { type MutatedSubject, boundedStart } from '../source/subjects.js';
 import type { Accept, Message, Prepare, Start } from '../source/subjects/types.js';
 
 type Tick = { eon: number; id: number };

@@ -2,15 +2,16 @@
  * The state graph of a node model, labelled with each node's inputs and outputs. It is built from
  * `protocol.next`, and shares no code with the search engine or the generator of the vectors.
  */
+
 import assert from 'node:assert/strict';
-import type {
-  NodeAction,
-  NodeContext,
-  NodeEnvelope,
-  NodeModel,
-  NodeState,
+import {
+  type NodeAction,
+  type NodeContext,
+  type NodeEnvelope,
+  type NodeModel,
+  type NodeState,
+  nodeProtocol,
 } from '../../../../src/model.js';
-import { nodeProtocol } from '../../../../src/model.js';
 
 export type AnyNodeModel = NodeModel<Record<string, unknown>, unknown, NodeContext>;
 type ClusterState = NodeState<Record<string, unknown>, unknown>;

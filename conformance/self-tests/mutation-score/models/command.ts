@@ -1,9 +1,8 @@
 /** `npm run mutation-score -- models [subjects] [options]`: scores the vectors of node models. */
+
 import { createMutantCommand, refuseUnknownSubjects, selectMutants } from '../source/selection.js';
-import type { ModelScore } from './score.js';
-import { describeModelScore, meetsModelTarget, scoreModel } from './score.js';
-import type { Params } from './subjects.js';
-import { MODEL_SUBJECTS } from './subjects.js';
+import { type ModelScore, describeModelScore, meetsModelTarget, scoreModel } from './score.js';
+import { type Params, MODEL_SUBJECTS } from './subjects.js';
 
 const command = createMutantCommand('models', 'the models to mutate (default: all)').option(
   '--params <json>',

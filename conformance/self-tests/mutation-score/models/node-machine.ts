@@ -1,10 +1,9 @@
 /** Runs the handlers of one node, mutated or not, as an implementation. */
-import type { RandomNumbers } from '../../../../src/base/random.js';
-import { randomBelow } from '../../../../src/base/random.js';
+
+import { type RandomNumbers, randomBelow } from '../../../../src/base/random.js';
 import type { NodeContext, NodeGroup, NodeOutcome, NodeOutcomes } from '../../../../src/model.js';
 import type { Adapter } from '../../../vectors/typescript/runner.js';
-import type { NodeInput, Send } from './cluster-graph.js';
-import { choose, keyOf, outputKeyOf, within } from './cluster-graph.js';
+import { type NodeInput, type Send, choose, keyOf, outputKeyOf, within } from './cluster-graph.js';
 
 /** A local state. Equal states are one object, which remembers its answers by input. */
 export interface MachineState {

@@ -2,9 +2,9 @@
  * Decides whether a mutant differs from its model within the model's bounds. It searches the graph
  * of the unmutated cluster, in which one node also carries the mutant's state as a shadow.
  */
+
 import type { ClusterGraph, Label, NodeInput } from './cluster-graph.js';
-import type { MachineState, NodeMachine } from './node-machine.js';
-import { HandlerError } from './node-machine.js';
+import { type MachineState, type NodeMachine, HandlerError } from './node-machine.js';
 
 export type Comparison =
   /** The last input gets an answer that the model does not allow. */

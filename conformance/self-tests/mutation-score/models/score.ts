@@ -1,19 +1,16 @@
 /** Scores the vectors of a node model on mechanical mutants of the model's own handlers. */
+
 import assert from 'node:assert/strict';
 import { randomSequence } from '../../../../src/base/random.js';
 import { runToCompletion } from '../../../../src/engine/search-limits.js';
 import { nodeProtocol } from '../../../../src/model.js';
 import { generateModelVectors } from '../../../../src/vectors/model/model-vectors.js';
-import type { VectorFile } from '../../../vectors/typescript/runner.js';
-import { run } from '../../../vectors/typescript/runner.js';
+import { type VectorFile, run } from '../../../vectors/typescript/runner.js';
 import type { SourceMutant } from '../source/mutants.js';
-import type { AnyNodeModel, ClusterGraph } from './cluster-graph.js';
-import { clusterGraphOf, within } from './cluster-graph.js';
+import { type AnyNodeModel, type ClusterGraph, clusterGraphOf, within } from './cluster-graph.js';
 import { HandlerError, NodeMachine } from './node-machine.js';
-import type { Comparison } from './reference.js';
-import { compareWithModel } from './reference.js';
-import type { ModelSource, ModelSubject } from './subjects.js';
-import { mutateModel } from './subjects.js';
+import { type Comparison, compareWithModel } from './reference.js';
+import { type ModelSource, type ModelSubject, mutateModel } from './subjects.js';
 
 export interface TestedMutant extends SourceMutant {
   /** The reference's result. An `invalid` mutant does not load. */

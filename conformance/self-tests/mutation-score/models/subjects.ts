@@ -1,6 +1,6 @@
 /** The example models whose handlers are mutated, each in its safe variant. */
-import type { MutatedSource } from '../source/mutants.js';
-import { mutateSource } from '../source/mutants.js';
+
+import { type MutatedSource, mutateSource } from '../source/mutants.js';
 import type { AnyNodeModel } from './cluster-graph.js';
 
 export type Params = Readonly<Record<string, number | boolean>>;

@@ -1,6 +1,6 @@
 /** `npm run mutation-score -- source [subjects] [options]`: scores tests on mechanical mutants. */
-import { describeSourceScore, meetsTarget, scoreSource } from './score.js';
-import type { SourceScore } from './score.js';
+
+import { describeSourceScore, meetsTarget, scoreSource, type SourceScore } from './score.js';
 import { createMutantCommand, refuseUnknownSubjects, selectMutants } from './selection.js';
 import { SOURCE_SUBJECTS } from './subjects.js';
 

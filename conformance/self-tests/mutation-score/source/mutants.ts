@@ -2,6 +2,7 @@
  * Mutates a TypeScript file mechanically with Stryker's instrumenter, and runs one mutant at a time
  * in this process. This file knows nothing about Paxos or about the tests that judge a mutant.
  */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';

@@ -1,4 +1,5 @@
 /** Adapts a whole node to `drive --role cluster`. It has no protocol logic, and is not mutated. */
+
 import { randomBelow, randomNumbers } from '../../../../src/base/random.js';
 import type { NodeModule } from '../../../../src/drive/adapter/module/node.js';
 import type { NodeEvent, NodeTimer, SentMessage } from '../../../../src/trace/wire/wire.js';

@@ -1,11 +1,14 @@
 // `npm run compare -- --only mutants` scores how soon a search finds the unsafe mutants.
+
 import { beforeAll, expect, test } from 'vitest';
-import type { ClusterModule } from '../../../../src/drive/drive.js';
-import { driveClusterModule, DriverError } from '../../../../src/drive/drive.js';
+import {
+  type ClusterModule,
+  driveClusterModule,
+  DriverError,
+} from '../../../../src/drive/drive.js';
 import { setupOf } from '../../../../src/schedule/schedule.js';
 import { KNOWN_UNSAFE } from './known-unsafe.js';
-import type { MutatedSubject } from './subjects.js';
-import { mutateNode, NODE_SUBJECTS } from './subjects.js';
+import { type MutatedSubject, mutateNode, NODE_SUBJECTS } from './subjects.js';
 
 const SHORT_SEARCH = { runs: 100, schedules: 20, shrinkRuns: 0 };
 

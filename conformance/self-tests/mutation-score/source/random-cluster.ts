@@ -4,10 +4,20 @@
  * mutants, so it has its own acceptors and rival leaders, and shares no code with the model, the
  * checker or the generators of test cases.
  */
+
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { StepLimitError } from './mutants.js';
-import type { Accept, Disk, Membership, Message, Prepare } from './subjects/types.js';
-import type { Process, Promised, Start, Vote } from './subjects/types.js';
+import type {
+  Accept,
+  Disk,
+  Membership,
+  Message,
+  Prepare,
+  Process,
+  Promised,
+  Start,
+  Vote,
+} from './subjects/types.js';
 import { isWellFormed } from './well-formed.js';
 
 export interface ClusterSubject {

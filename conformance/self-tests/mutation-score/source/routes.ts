@@ -1,12 +1,12 @@
 /** Tests a subject by the two routes that users have: the vector files and `drive --role leader`. */
+
 import { readdirSync } from 'node:fs';
 import type { DriveAnnouncement, LeaderModule } from '../../../../src/drive.js';
 import { DriverError } from '../../../../src/drive/adapter/error.js';
 import { driveRoleModule } from '../../../../src/drive/drive.js';
+import { type VectorFile, run } from '../../../vectors/typescript/runner.js';
 import { abilitiesOf, startModule } from '../../vectors/module-adapter.js';
 import { loadShipped, shippedVectorPath } from '../../vectors/shipped-files.js';
-import type { VectorFile } from '../../../vectors/typescript/runner.js';
-import { run } from '../../../vectors/typescript/runner.js';
 import { StepLimitError } from './mutants.js';
 import type { ClusterSubject } from './random-cluster.js';
 import type { Disk, Message, Process } from './subjects/types.js';

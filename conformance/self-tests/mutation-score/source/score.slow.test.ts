@@ -3,8 +3,7 @@ import { shuffleMutants } from './mutants.js';
 import { findDisagreement, findStall } from './random-cluster.js';
 import { loadVectorFiles, replayVectors, runDrive, showsViolation } from './routes.js';
 import { isRejected } from './score.js';
-import type { MutatedSubject } from './subjects.js';
-import { mutateSubject, SOURCE_SUBJECTS } from './subjects.js';
+import { type MutatedSubject, mutateSubject, SOURCE_SUBJECTS } from './subjects.js';
 
 const isExhaustive = process.env.PAXCHECK_SLOW === 'all';
 const SEED = 1;

@@ -1,12 +1,17 @@
 /** Scores the vectors and `drive` on the mechanical mutants of a subject's source. */
+
 import type { VectorFile } from '../../../vectors/typescript/runner.js';
 import type { SourceMutant } from './mutants.js';
-import type { ClusterSubject, Disagreement } from './random-cluster.js';
-import { findDisagreement } from './random-cluster.js';
-import type { RouteResult } from './routes.js';
-import { loadVectorFiles, OUTCOMES, replayVectors, runDrive, showsViolation } from './routes.js';
-import type { SourceSubject } from './subjects.js';
-import { mutateSubject } from './subjects.js';
+import { type ClusterSubject, type Disagreement, findDisagreement } from './random-cluster.js';
+import {
+  type RouteResult,
+  loadVectorFiles,
+  OUTCOMES,
+  replayVectors,
+  runDrive,
+  showsViolation,
+} from './routes.js';
+import { type SourceSubject, mutateSubject } from './subjects.js';
 
 const CLUSTER_RUNS = 2000;
 const ROUTES = ['vectors', 'drive'] as const;

@@ -1,7 +1,7 @@
 /** The arguments with which a command selects subjects and their mechanical mutants. */
+
 import { Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import type { SourceMutant } from './mutants.js';
-import { shuffleMutants } from './mutants.js';
+import { type SourceMutant, shuffleMutants } from './mutants.js';
 
 export interface MutantSelection {
   readonly mutants?: string;

@@ -1,7 +1,7 @@
 /** Lists the correct implementations whose source is mutated, and starts their mutants. */
+
 import type { ClusterModule } from '../../../../src/drive/drive.js';
-import type { LoadedSource, SourceMutant } from './mutants.js';
-import { mutateSource } from './mutants.js';
+import { type LoadedSource, type SourceMutant, mutateSource } from './mutants.js';
 import { nodeModuleOf } from './node-module.js';
 import type { ClusterSubject } from './random-cluster.js';
 import type { Start, StartNode } from './subjects/types.js';

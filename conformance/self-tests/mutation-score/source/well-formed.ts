@@ -1,4 +1,5 @@
 /** Checks the syntax of the messages that a mutant sends. */
+
 import type { Message, Vote } from './subjects/types.js';
 
 const isCount = (number: unknown): boolean =>

@@ -1,4 +1,5 @@
 // An ordinary net/rpc program, unedited, with and without the two bugs that it can plant.
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';

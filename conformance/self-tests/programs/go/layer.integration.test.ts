@@ -1,4 +1,5 @@
 // What a Go program sees of its simulated world. One build of subjects/probe serves all tests.
+
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';

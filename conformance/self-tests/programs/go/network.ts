@@ -1,4 +1,5 @@
 /** Carries the messages between two probes, so that a test chooses the faults. */
+
 import assert from 'node:assert/strict';
 import { onTestFinished } from 'vitest';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';

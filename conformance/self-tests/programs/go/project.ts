@@ -1,4 +1,5 @@
 /** Builds Go programs as a user does, in a project with the program template. */
+
 import assert from 'node:assert/strict';
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // Runs the probes as ordinary processes, on two free ports of the loopback interface.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cluster, type Difference, type NodeName, play } from './cluster.js';
 import { LineProcess } from './line-process.js';

@@ -1,4 +1,5 @@
 // Runs the probes on simulated sockets, by playing paxcheck's part of the driver protocol.
+
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cluster, NO_ANSWER, NODES, type NodeName } from './cluster.js';

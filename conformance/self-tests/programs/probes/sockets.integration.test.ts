@@ -1,5 +1,6 @@
 // The simulated sockets may do only what real ones can, or paxcheck would blame correct programs.
 // Each scenario must therefore hold both on the loopback interface and under simulation.
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // What a program and its adapter can rely on. ../probes compares the sockets with real ones.
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 /** Lets an adapter import `paxos_program`. */
+
 import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';

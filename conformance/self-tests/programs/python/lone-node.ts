@@ -1,4 +1,5 @@
 /** Runs a program as the only node, on a network without faults. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';

@@ -1,4 +1,5 @@
 // Three ordinary programs run unedited. Their READMEs name the bugs that BUG plants.
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -1,6 +1,9 @@
 import { randomBelow, randomNumbers } from '../../../../src/base/random.js';
-import type { LogSwitch } from '../../../subjects/log-designs.js';
-import { LOG_SWITCHES, OVERRIDING_SWITCHES } from '../../../subjects/log-designs.js';
+import {
+  type LogSwitch,
+  LOG_SWITCHES,
+  OVERRIDING_SWITCHES,
+} from '../../../subjects/log-designs.js';
 
 const CANDIDATE_COUNT = 300;
 

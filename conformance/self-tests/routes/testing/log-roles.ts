@@ -1,4 +1,5 @@
 /** Adapts the Multi-Paxos test node to the tests of one role. Its events become its messages. */
+
 import type { NodeModule as RoleModule } from '../../../../src/drive/adapter/module/module.js';
 import type { Effects, NodeModule } from '../../../../src/drive/adapter/module/node.js';
 import type { DriveDecision, DriveReply, InitCommand } from '../../../../src/trace/wire/wire.js';

@@ -1,5 +1,11 @@
-import type { Accepted, Promised, Vote } from '../../vectors/fresh-leaders/host.js';
-import { Leader, highestVote, votesIn } from '../../vectors/fresh-leaders/host.js';
+import {
+  type Accepted,
+  type Promised,
+  type Vote,
+  Leader,
+  highestVote,
+  votesIn,
+} from '../../vectors/fresh-leaders/host.js';
 
 /**
  * A correct leader. Once it has seen a majority of votes, it proposes their value after the first

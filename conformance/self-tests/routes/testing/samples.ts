@@ -1,4 +1,5 @@
 /** Selects the behaviours to compare. Routes are likeliest to differ on the rare ones. */
+
 import type { PromiseEvent, TraceEvent } from '../../../../src/trace/wire/wire.js';
 
 /** Returns at most `count` evenly spaced items. */

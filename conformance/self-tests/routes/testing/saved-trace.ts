@@ -1,8 +1,8 @@
 /** The two routes that judge a trace: `check` on the saved file, and `createChecker`. */
+
 import { expect } from 'vitest';
 import type { CheckResult } from '../../../../src/check/pipeline.js';
-import type { Finding } from '../../../../src/check/rules/finding.js';
-import { isSafetyFinding } from '../../../../src/check/rules/finding.js';
+import { type Finding, isSafetyFinding } from '../../../../src/check/rules/finding.js';
 import { check, createChecker, readTraces } from '../../../../src/index.js';
 
 /** The first violation of a safety rule. `event` is an index into the trace's events. */

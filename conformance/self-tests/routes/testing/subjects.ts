@@ -1,19 +1,23 @@
 /** The correct and faulty implementations whose behaviour the routes must judge alike. */
-import { SHARED_BALLOT_VARIANTS } from '../../../../model/mutants/shared-ballots.js';
+
 import { DESIGN_VARIANTS } from '../../../../model/mutants/design-variants.js';
 import { LOG_MUTANTS } from '../../../../model/mutants/log-mutants.js';
+import { SHARED_BALLOT_VARIANTS } from '../../../../model/mutants/shared-ballots.js';
 import type { NodeModule as RoleModule } from '../../../../src/drive/adapter/module/module.js';
 import type { NodeModule } from '../../../../src/drive/adapter/module/node.js';
-import { acceptorEntries } from '../../mutation-score/mutation-score.js';
-import type { NodeDesign } from '../../../subjects/colocated/node.js';
 import {
+  type NodeDesign,
   COLOCATED_BUGS,
   CORRECT_NODE_DESIGNS,
   colocatedNode,
 } from '../../../subjects/colocated/node.js';
 import { fastNode } from '../../../subjects/fast/node.js';
-import type { FastLeaderOptions } from '../../../subjects/fast/roles.js';
-import { fastLeader, fastLearner, majority } from '../../../subjects/fast/roles.js';
+import {
+  type FastLeaderOptions,
+  fastLeader,
+  fastLearner,
+  majority,
+} from '../../../subjects/fast/roles.js';
 import { UNSAFE_LEADER_VARIANTS } from '../../../subjects/leader-habits.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../../../subjects/learner-habits.js';
 import { logModule } from '../../../subjects/log-node.js';
@@ -27,8 +31,7 @@ import { logMutantAcceptor } from '../../../subjects/logs/model-acceptor.js';
 import { modelLeader } from '../../../subjects/model-leader.js';
 import { NODE_VARIANTS } from '../../../subjects/node-habits.js';
 import { NODE_BUGS, nodeModule } from '../../../subjects/node.js';
-import type { RaftBug } from '../../../subjects/nodes/raft.js';
-import { RAFT_NODES, raftModule } from '../../../subjects/nodes/raft.js';
+import { type RaftBug, RAFT_NODES, raftModule } from '../../../subjects/nodes/raft.js';
 import { LEADER_BUGS, registerLeader } from '../../../subjects/registers/leader.js';
 import {
   REGISTER_BUGS,
@@ -42,6 +45,7 @@ import {
   mutantLeader,
   mutantLearner,
 } from '../../../subjects/roles.js';
+import { acceptorEntries } from '../../mutation-score/mutation-score.js';
 import { FRESH_LEADERS } from '../../vectors/fresh-leaders/fresh-leaders.js';
 import { toModule } from '../../vectors/fresh-leaders/host.js';
 import { Reminder } from './reminder.js';

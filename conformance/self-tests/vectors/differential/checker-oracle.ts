@@ -1,13 +1,11 @@
 /** Checks a node's exchanges with the trace checker, as a trace of a whole cluster. */
+
 import { createChecker, withHeaderDefaults } from '../../../../src/check/checker.js';
-import type { Finding } from '../../../../src/check/rules/finding.js';
-import { isSafetyFinding } from '../../../../src/check/rules/finding.js';
+import { type Finding, isSafetyFinding } from '../../../../src/check/rules/finding.js';
 import type { TraceEvent, TraceHeader } from '../../../../src/trace/wire/wire.js';
-import type { SlotVote } from '../../../../src/vectors/table/steps.js';
-import { LEADER_COUNT } from '../../../../src/vectors/table/steps.js';
+import { type SlotVote, LEADER_COUNT } from '../../../../src/vectors/table/steps.js';
 import type { Message } from '../../../vectors/typescript/runner.js';
-import type { Exchange } from './faulty-node.js';
-import { messageOf, votesIn } from './faulty-node.js';
+import { type Exchange, messageOf, votesIn } from './faulty-node.js';
 
 const RIVAL = 'p0';
 /** The ballot in which the other acceptors choose a value for a decided or trimmed slot. */

@@ -1,4 +1,5 @@
 /** The example implementation with random faults, which records what it receives and sends. */
+
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import type { SlotVote } from '../../../../src/vectors/table/steps.js';
 import { start } from '../../../vectors/typescript/adapter.js';

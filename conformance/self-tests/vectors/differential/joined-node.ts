@@ -1,4 +1,5 @@
 /** A colocated node that joins a faulty leader and a faulty acceptor, so that each can be checked. */
+
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { isOwnBallot } from '../../../../src/vectors/table/steps.js';
 import type { Message, VectorFile } from '../../../vectors/typescript/runner.js';

@@ -1,22 +1,24 @@
 /** Random cases for each role. A correct cluster can produce each of them. */
+
 import fc from 'fast-check';
 import { majorities } from '../../../../model/quorum.js';
 import { range } from '../../../../model/util/lists.js';
 import { canBeCast } from '../../../../src/vectors/cases/learner-deliveries.js';
-import type { KnownVote } from '../../../../src/vectors/table/decisions.js';
-import { knownVotesOf } from '../../../../src/vectors/table/decisions.js';
+import { type KnownVote, knownVotesOf } from '../../../../src/vectors/table/decisions.js';
 import { RELATIVE_BALLOTS } from '../../../../src/vectors/table/notation.js';
 import { distinctBy } from '../../../../src/vectors/table/role.js';
-import type {
-  ClusterShape,
-  Input,
-  Output,
-  SlotVote,
-  Step,
-  TestCase,
-  Wait,
+import {
+  type ClusterShape,
+  type Input,
+  type Output,
+  type SlotVote,
+  type Step,
+  type TestCase,
+  type Wait,
+  LEADER_COUNT,
+  RESTART,
+  TIMEOUT,
 } from '../../../../src/vectors/table/steps.js';
-import { LEADER_COUNT, RESTART, TIMEOUT } from '../../../../src/vectors/table/steps.js';
 
 const HIGHEST_BALLOT = 2 * LEADER_COUNT;
 

@@ -1,5 +1,4 @@
-import type { Accepted, Promised } from './host.js';
-import { Leader, highestVote, votesIn } from './host.js';
+import { type Accepted, type Promised, Leader, highestVote, votesIn } from './host.js';
 import { NOOP } from './pipeline.js';
 
 const BATCH_SIZE = 2;

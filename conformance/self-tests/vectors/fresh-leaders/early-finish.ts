@@ -1,5 +1,4 @@
-import type { Accepted, Promised, Vote } from './host.js';
-import { Leader, highestVote } from './host.js';
+import { type Accepted, type Promised, type Vote, Leader, highestVote } from './host.js';
 
 /** Treats the votes in promises as phase 2 replies, and stops once they show a chosen value. */
 export class EarlyFinish extends Leader {

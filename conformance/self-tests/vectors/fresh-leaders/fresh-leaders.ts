@@ -3,12 +3,12 @@
  * were written from spec/driver-protocol.md without reading the vectors or their generator. Do not
  * change a leader to fit the vectors.
  */
+
 import type { LeaderModule } from '../../../../src/drive.js';
 import { Backoff, BackoffKeepingAbortedReplies } from './backoff.js';
 import { Batching, BatchingWithCumulativeAcks } from './batching.js';
 import { EarlyFinish, EarlyFinishByValue } from './early-finish.js';
-import type { LeaderClass } from './host.js';
-import { toModule } from './host.js';
+import { type LeaderClass, toModule } from './host.js';
 import { Overlapping, OverlappingPreferringOwnVote } from './overlapping.js';
 import { PerSlot, PerSlotMergingLateVotes } from './per-slot.js';
 import { NOOP, Pipeline, PipelineWithLastFloor } from './pipeline.js';

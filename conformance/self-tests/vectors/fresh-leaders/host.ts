@@ -1,4 +1,5 @@
 /** What every leader in this folder gets from its process: membership, a disk and a network. */
+
 import type {
   DriveAnnouncement,
   InitCommand,

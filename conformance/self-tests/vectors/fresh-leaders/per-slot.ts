@@ -1,5 +1,4 @@
-import type { Accepted, Promised } from './host.js';
-import { Leader, highestVote } from './host.js';
+import { type Accepted, type Promised, Leader, highestVote } from './host.js';
 
 type Instance = { value: unknown; voters: Set<string> };
 

@@ -1,5 +1,4 @@
-import type { Accepted, Promised, Vote } from './host.js';
-import { Leader, highestVote, votesIn } from './host.js';
+import { type Accepted, type Promised, type Vote, Leader, highestVote, votesIn } from './host.js';
 
 /**
  * Writes to disk only before phase 2, and resumes that phase after a restart. It may prepare a

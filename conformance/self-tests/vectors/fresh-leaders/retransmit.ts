@@ -1,5 +1,4 @@
-import type { Accepted, Promised, Vote } from './host.js';
-import { Leader, highestVote } from './host.js';
+import { type Accepted, type Promised, type Vote, Leader, highestVote } from './host.js';
 
 const RETRANSMISSIONS = 3;
 

@@ -1,5 +1,4 @@
-import type { Accepted, Promised, Vote } from './host.js';
-import { Leader, highestVote } from './host.js';
+import { type Accepted, type Promised, type Vote, Leader, highestVote } from './host.js';
 
 /**
  * Multi-Paxos: decides one slot at a time, and keeps its position on disk. It has no no-op, so a

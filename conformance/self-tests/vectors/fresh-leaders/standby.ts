@@ -1,5 +1,4 @@
-import type { Accepted, Promised } from './host.js';
-import { Leader, highestVote, votesIn } from './host.js';
+import { type Accepted, type Promised, Leader, highestVote, votesIn } from './host.js';
 
 /**
  * Runs phase 1 on a tick before any request, so that a request costs one round trip. Ballot 1

@@ -1,5 +1,4 @@
-import type { Accepted, Nack, Promised } from './host.js';
-import { Leader, highestVote, votesIn } from './host.js';
+import { type Accepted, type Nack, type Promised, Leader, highestVote, votesIn } from './host.js';
 
 /** Waits in both phases until all acceptors have answered. After a tick, a majority suffices. */
 export class Stragglers extends Leader {

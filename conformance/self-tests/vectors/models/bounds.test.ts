@@ -1,12 +1,16 @@
 /** A node without the model's limits must pass, and must be tested beyond them. */
+
 import { describe, expect, it } from 'vitest';
 import { runToCompletion } from '../../../../src/engine/search-limits.js';
-import type { NodeContext, NodeGroup, NodeNetwork } from '../../../../src/model.js';
-import { nodeProtocol } from '../../../../src/model.js';
+import {
+  type NodeContext,
+  type NodeGroup,
+  type NodeNetwork,
+  nodeProtocol,
+} from '../../../../src/model.js';
 import { generateModelVectors } from '../../../../src/vectors/model/model-vectors.js';
 import { modelVectorsReadme } from '../../../../src/vectors/model/readme.js';
-import type { Adapter, VectorFile } from '../../../vectors/typescript/runner.js';
-import { run } from '../../../vectors/typescript/runner.js';
+import { type Adapter, type VectorFile, run } from '../../../vectors/typescript/runner.js';
 
 type Handlers = Omit<NodeGroup<number, number, NodeContext>, 'names' | 'initial'>;
 type Step = NonNullable<Handlers['steps']>[string];

@@ -1,11 +1,10 @@
 /** With one ballot for each of two proposers, no reply is stale and no quorum reports two votes. */
+
 import { expect, it } from 'vitest';
 import { runToCompletion } from '../../../../src/engine/search-limits.js';
-import type { NodeContext, NodeGroup } from '../../../../src/model.js';
-import { nodeProtocol } from '../../../../src/model.js';
+import { type NodeContext, type NodeGroup, nodeProtocol } from '../../../../src/model.js';
 import { generateModelVectors } from '../../../../src/vectors/model/model-vectors.js';
-import type { Adapter, VectorFile } from '../../../vectors/typescript/runner.js';
-import { run } from '../../../vectors/typescript/runner.js';
+import { type Adapter, type VectorFile, run } from '../../../vectors/typescript/runner.js';
 
 type Vote = { ballot: number; value: string };
 type Message = { type: 'prepare' | 'promise' | 'accept'; ballot: number; vote: Vote | null };

@@ -3,9 +3,10 @@
  * trace's own ballots are numbered 1, 2, 3, …, so the unmentioned ballots between them get
  * fractional numbers.
  */
+
 import type { Ballot, Value } from '../../../../model/types.js';
-import type { TraceFacts } from './facts.js';
 import { countBallotsBetween } from '../unseen-ballots.js';
+import type { TraceFacts } from './facts.js';
 
 /**
  * How many unmentioned ballots may lie between consecutive ballots of the trace. Entry `r` covers

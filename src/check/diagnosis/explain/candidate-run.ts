@@ -14,15 +14,15 @@
  * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
  *   ones.
  */
+
+import type { AcceptorSet } from '../../../../model/quorum.js';
 import {
   promiseForbidsVote,
   promiseRulesOutVote,
 } from '../../../../model/rules/unlogged-step-rules.js';
 import type { Ballot, Value, Vote } from '../../../../model/types.js';
-import type { ConflictSet } from './partial-order.js';
-import { EMPTY_CONFLICT_SET, StepOrder } from './partial-order.js';
 import type { TraceFacts, KnownVote } from './facts.js';
-import type { AcceptorSet } from '../../../../model/quorum.js';
+import { type ConflictSet, EMPTY_CONFLICT_SET, StepOrder } from './partial-order.js';
 
 /**
  * A requirement that the search for unlogged events must still meet. Kind `cast` needs a point in

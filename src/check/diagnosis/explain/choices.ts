@@ -2,17 +2,19 @@
  * Enumerates the ways to supply the votes or promises that an event requires, either from existing
  * steps or by assuming further unlogged steps.
  */
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
+
+import { type AcceptorSet, membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
 import type { Ballot, Value } from '../../../../model/types.js';
 import { combinationsOf } from '../../../../model/util/lists.js';
-import type { GapCapacities } from './ballots.js';
-import { newBallotsForValue } from './ballots.js';
-import type { LoggedPromise } from './facts.js';
-import { decisionsThatWaivePhase1 } from './facts.js';
+import { type GapCapacities, newBallotsForValue } from './ballots.js';
+import {
+  type ProposalObligation,
+  type Obligation,
+  type CandidateRun,
+  conflictWith,
+} from './candidate-run.js';
+import { type LoggedPromise, decisionsThatWaivePhase1 } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
-import type { ProposalObligation, Obligation, CandidateRun } from './candidate-run.js';
-import { conflictWith } from './candidate-run.js';
 
 /**
  * One alternative in the backtracking search. Calling the function applies the alternative and tags

@@ -1,26 +1,25 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Quorums } from '../../../../model/quorum.js';
-import { flexible, majorities } from '../../../../model/quorum.js';
+import { type Quorums, flexible, majorities } from '../../../../model/quorum.js';
+import { checkJson, describeCheck } from '../../../report/check/check-report.js';
 import { randomSynodRun } from '../../../testing/random-synod-run.js';
 import { buildHeader } from '../../../testing/traces.js';
 import { nodesWith } from '../../../trace-generator/headers.js';
 import { HIDDEN_EXAMPLES } from '../../../trace-generator/hidden-examples.js';
 import { hiddenEntry } from '../../../trace-generator/rule-entries.js';
-import { checkJson, describeCheck } from '../../../report/check/check-report.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import { check } from '../../testing/harness.js';
-import { compileTrace } from '../../rules/compile.js';
-import { findViolations } from '../contradiction.js';
-import { findExplanation, needsExplanationSearch } from './find-explanation.js';
-import { extractFacts } from './facts.js';
-import { StepOrder } from './partial-order.js';
-import { isContradiction } from '../../single-decree/hidden-events.js';
 import { linearize } from '../../ordering/linearize.js';
-import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
+import { compileTrace } from '../../rules/compile.js';
 import { shrink } from '../../shrink.js';
+import { isContradiction } from '../../single-decree/hidden-events.js';
+import { check } from '../../testing/harness.js';
+import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
+import { findViolations } from '../contradiction.js';
+import { extractFacts } from './facts.js';
+import { findExplanation, needsExplanationSearch } from './find-explanation.js';
+import { StepOrder } from './partial-order.js';
 
 describe('StepOrder', () => {
   it(

@@ -11,21 +11,20 @@
  * is exponential, so a budget bounds the work. explain.slow.test.ts and src/check/hidden.slow.test.ts test
  * the search.
  */
+
 import { setOf } from '../../../../model/quorum.js';
 import type { Ballot, Value, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { PromiseVote } from '../../../trace/wire/wire.js';
+import type { EvidenceGap } from '../../evidence/types.js';
+import type { CompiledTrace } from '../../rules/compile.js';
 import { unseenBallotOptions } from './ballots.js';
 import type { AssumedException, Leniency } from './choices.js';
-import type { TraceFacts } from './facts.js';
-import { extractFacts } from './facts.js';
+import { type TraceFacts, extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
 import { substituteReadings } from './substitutes.js';
 import { textbookEvents } from './textbook-events.js';
-import type { Witness } from './witness.js';
-import { violationsInWitness, buildWitness } from './witness.js';
-import type { EvidenceGap } from '../../evidence/types.js';
-import type { CompiledTrace } from '../../rules/compile.js';
+import { type Witness, violationsInWitness, buildWitness } from './witness.js';
 
 /** The remaining search effort, counted in choices tried and steps visited. */
 export interface ExplanationBudget {

@@ -4,12 +4,11 @@
  * contributed to the conflict and skips unrelated choices. This is conflict-directed backjumping
  * (Prosser, "Hybrid Algorithms for the Constraint Satisfaction Problem", 1993).
  */
-import type { TraceFacts } from './facts.js';
-import type { AssumedException, Choice, ChoiceOptions } from './choices.js';
-import { choicesFor } from './choices.js';
-import type { Obligation } from './candidate-run.js';
-import { CandidateRun } from './candidate-run.js';
+
 import type { Ballot } from '../../../../model/types.js';
+import { type Obligation, CandidateRun } from './candidate-run.js';
+import { type AssumedException, type Choice, type ChoiceOptions, choicesFor } from './choices.js';
+import type { TraceFacts } from './facts.js';
 
 export interface HiddenStepSearchResult {
   /**

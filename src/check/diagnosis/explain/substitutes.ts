@@ -2,6 +2,7 @@
  * Finds the reports that the search may read as substitutes instead of votes
  * (model/rules/substitute-reports.ts). The run that it finds is checked with the rules again.
  */
+
 import { allows } from '../../../../model/guard.js';
 import { keepsChosenVote, passesOnProposal } from '../../../../model/rules/substitute-reports.js';
 import type { Vote } from '../../../../model/types.js';

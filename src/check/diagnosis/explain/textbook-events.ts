@@ -1,13 +1,12 @@
 /** The search knows only proposals that are sent, and entries that are votes. */
-import type { Vote } from '../../../../model/types.js';
-import { sameVote } from '../../../../model/types.js';
+
+import { type Vote, sameVote } from '../../../../model/types.js';
 import { derivedFrom } from '../../../trace/logged-event.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { PromiseVote, TraceEvent } from '../../../trace/wire/wire.js';
 import { checkEvent } from '../../rules/check-event.js';
 import type { CompiledTrace } from '../../rules/compile.js';
-import type { CheckerContext } from '../../rules/context.js';
-import { createCheckerContext } from '../../rules/context.js';
+import { type CheckerContext, createCheckerContext } from '../../rules/context.js';
 import { mayBeStored, sourceIfStored } from '../../rules/stored-entries.js';
 import { translateVotes } from '../../rules/symbol-table.js';
 

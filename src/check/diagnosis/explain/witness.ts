@@ -3,8 +3,9 @@
  * with numbered ballots and values. Checking the witness with the ordinary rules guards against
  * bugs in the search.
  */
-import type { Ballot, Names } from '../../../../model/types.js';
+
 import { isSafetySeverity } from '../../../../model/rules/rules.js';
+import type { Ballot, Names } from '../../../../model/types.js';
 import { groupBy } from '../../../../model/util/lists.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
@@ -15,17 +16,15 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import { withOutsideFacts } from '../../rules/outside-facts.js';
-import type { CompiledTrace } from '../../rules/compile.js';
-import { compileTrace } from '../../rules/compile.js';
 import { checkEvent } from '../../rules/check-event.js';
-import type { CheckerContext } from '../../rules/context.js';
-import { createCheckerContext } from '../../rules/context.js';
-import { findViolations } from '../contradiction.js';
+import { type CompiledTrace, compileTrace } from '../../rules/compile.js';
+import { type CheckerContext, createCheckerContext } from '../../rules/context.js';
 import { isReplyWithoutValue } from '../../rules/learner.js';
+import { withOutsideFacts } from '../../rules/outside-facts.js';
+import { isNoBallot } from '../../rules/symbol-table.js';
+import { findViolations } from '../contradiction.js';
 import type { CandidateRun } from './candidate-run.js';
 import { isTrimmedPromise } from './facts.js';
-import { isNoBallot } from '../../rules/symbol-table.js';
 
 /**
  * The rules that are not checked on a trace completed with assumed steps. The assumed steps do not

@@ -1,4 +1,5 @@
 /** Enlarges the cluster of a trace without changing which quorums its events form. */
+
 import type { Trace } from '../../../trace/trace.js';
 
 /** The copies of each of three acceptors. Any two groups are a majority, and no single group is. */

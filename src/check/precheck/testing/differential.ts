@@ -1,10 +1,9 @@
 /** Generates correct and damaged runs, and compares the precheck with the checker on them. */
+
 import { expect, test } from 'vitest';
 import type { Role, TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckerHeader } from '../../checker.js';
-import { createChecker } from '../../checker.js';
-import type { CheckSummary } from '../precheck.js';
-import { createPrecheckFactory } from '../precheck.js';
+import { type CheckerHeader, createChecker } from '../../checker.js';
+import { type CheckSummary, createPrecheckFactory } from '../precheck.js';
 
 export type Fields = Record<string, unknown>;
 interface Vote {

@@ -1,19 +1,19 @@
 /** The check profile for Fast Paxos: single-decree Paxos with fast ballots. */
+
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import type { Analysis } from '../../types/analysis.js';
-import type { CheckContext, CheckProfile } from '../../types/profile.js';
 import { withSlotlessClientRules } from '../../clients/slotless.js';
+import { rulesLackingEvents } from '../../rules/unlogged.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { onlyDecisions } from '../../single-decree/decisions-only.js';
-import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { asLogged } from '../../single-decree/infer-fields.js';
-import { rulesLackingEvents } from '../../rules/unlogged.js';
-import type { Detector } from '../single-decree-monitor.js';
-import { createSingleDecreeMonitor } from '../single-decree-monitor.js';
-import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
+import { asLogged } from '../../single-decree/infer-fields.js';
+import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
+import type { Analysis } from '../../types/analysis.js';
+import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { type Detector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
+import { createFastDetector } from './detector.js';
 
 /**
  * The event kinds that must be logged completely for a full Fast Paxos check. If the header does

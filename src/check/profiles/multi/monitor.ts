@@ -2,21 +2,21 @@
  * The monitor for totally ordered Multi-Paxos traces. It keeps one state per slot, and keeps the
  * events only of short traces.
  */
+
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
-import { withClockSkew } from '../../single-decree/clock-skew.js';
+import { withClientRules } from '../../clients/analysis.js';
 import { findViolations } from '../../diagnosis/contradiction.js';
 import { compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
+import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
 import type { StreamingCheckerOptions } from './slots/limits.js';
 import { SlotProjector } from './slots/slot-traces.js';
 import { analyzeReplicatedLog, deduplicateFindings } from './stream/analysis.js';
-import { StreamingChecker } from './stream/streaming-checker.js';
-import type { FirstPass } from './stream/selection.js';
-import { finishFirstPass } from './stream/selection.js';
+import { type FirstPass, finishFirstPass } from './stream/selection.js';
 import { isSlotFinding, withSlot } from './stream/slot-analyses.js';
-import { withClientRules } from '../../clients/analysis.js';
+import { StreamingChecker } from './stream/streaming-checker.js';
 
 /**
  * Traces with up to this many events stay in memory. A file of many short traces then need not be

@@ -1,4 +1,5 @@
 /** The check profile for Multi-Paxos: a replicated log with one decision per slot. */
+
 import { traceError } from '../../../trace/parse/errors.js';
 import { showJson } from '../../../trace/parse/show.js';
 import type { CheckProfile } from '../../types/profile.js';

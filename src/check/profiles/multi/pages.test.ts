@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { sampleOf } from '../../../testing/sample.js';
 import { logHeader } from '../../../trace-generator/headers.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
-import type { CheckResult } from '../../pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../../pipeline.js';
+import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../../pipeline.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const SLOTS = [0, 1, 2, 3];

@@ -3,14 +3,18 @@
  * observe the difference (model/rules/abandoned-ballots.ts). Such a leader runs phase 1 once for
  * several ballots, so the run is harmless if it obeys the rules with those ballots merged into one.
  */
+
 import { keepsObservedUpdates } from '../../../../model/rules/abandoned-ballots.js';
 import type { Ballot } from '../../../../model/types.js';
 import { derivedFrom } from '../../../trace/logged-event.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { hasBallotBetween } from '../../diagnosis/unseen-ballots.js';
-import type { RegisterOperation } from '../../linearizability/operations.js';
-import { parseOperations, ValueIds } from '../../linearizability/operations.js';
+import {
+  type RegisterOperation,
+  parseOperations,
+  ValueIds,
+} from '../../linearizability/operations.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
 import { votesOf } from '../../single-decree/partial-events.js';

@@ -1,11 +1,10 @@
 /** Interleaves the nodes' events of a register so that every message is sent before it is used. */
+
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
-import type { PartEvent } from '../../../trace/node-cursor.js';
-import { NodeCursor } from '../../../trace/node-cursor.js';
+import { type PartEvent, NodeCursor } from '../../../trace/node-cursor.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { MergePolicy } from '../../ordering/merge.js';
-import { eventOf, mergeNodes } from '../../ordering/merge.js';
+import { type MergePolicy, eventOf, mergeNodes } from '../../ordering/merge.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /** Returns the events of a run in each node's order, and in the total order if there is one. */

@@ -1,20 +1,19 @@
 /** Applies `mayDeleteVote` to the events of a register, allowing for votes that were not logged. */
-import type {
-  AcceptorView,
-  DeletionContext,
-  ValueReport,
+
+import {
+  type AcceptorView,
+  type DeletionContext,
+  type ValueReport,
+  laggingAcceptors,
+  mayDeleteVote,
 } from '../../../../model/deletion/guard.js';
-import { laggingAcceptors, mayDeleteVote } from '../../../../model/deletion/guard.js';
-import type { FailedConjunct } from '../../../../model/guard.js';
-import { allows, blockedBy } from '../../../../model/guard.js';
-import type { Ballot } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
+import { type FailedConjunct, allows, blockedBy } from '../../../../model/guard.js';
+import { type Ballot, NO_BALLOT } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
-import type { Resolution } from '../../evidence/resolution.js';
-import { resolveFinding } from '../../evidence/resolution.js';
+import { type Resolution, resolveFinding } from '../../evidence/resolution.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
 import { votesOf } from '../../single-decree/partial-events.js';

@@ -3,6 +3,7 @@
  * `mayDeleteVote` allows the deletion, showing no vote is equivalent to showing the tombstone, so
  * the other checks see the tombstone. Any other deletion stays a forgotten vote.
  */
+
 import type { FailedConjunct } from '../../../../model/guard.js';
 import type { Ballot } from '../../../../model/types.js';
 import { derivedFrom, loggedEventOf } from '../../../trace/logged-event.js';
@@ -11,14 +12,12 @@ import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { compileTrace } from '../../rules/compile.js';
 import { markException } from '../../rules/context.js';
+import type { ExceptionUse } from '../../rules/exception-uses.js';
 import type { Finding } from '../../rules/finding.js';
 import { votesOf } from '../../single-decree/partial-events.js';
-import type { Analysis } from '../../types/analysis.js';
-import { hasCounterexample } from '../../types/analysis.js';
+import { type Analysis, hasCounterexample } from '../../types/analysis.js';
 import { eventsInNodeOrder, inCausalOrder } from './causal-order.js';
-import type { Objection } from './deletion-replay.js';
-import { DeletionReplay, isTombstoneIn, showsNoVote } from './deletion-replay.js';
-import type { ExceptionUse } from '../../rules/exception-uses.js';
+import { type Objection, DeletionReplay, isTombstoneIn, showsNoVote } from './deletion-replay.js';
 
 const FORGOTTEN_VOTE_RULES = ['restart-remembers', 'promise-reports-highest-vote'];
 /** The rules whose violation lets an acceptor return to a value below its tombstone. */

@@ -1,4 +1,5 @@
 /** Checks the client history of a register whose trace starts in mid-run. */
+
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { Limits } from '../../evidence/limits.js';

@@ -2,9 +2,11 @@
  * Replaces the values in a register's events by labels, so that the trace can be checked with the
  * rules of single-decree Paxos.
  */
+
 import { derivedFrom, loggedEventOf } from '../../../trace/logged-event.js';
 import type { Trace } from '../../../trace/trace.js';
 import { ballotOrder } from '../../../trace/wire/ballots.js';
+import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type {
   BallotToken,
@@ -14,10 +16,9 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
-import { votesOf } from '../../single-decree/partial-events.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
+import { votesOf } from '../../single-decree/partial-events.js';
 
 /**
  * Returns the replacement value for a ballot, or null to drop the ballot's proposals and votes.

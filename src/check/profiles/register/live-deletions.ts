@@ -2,6 +2,7 @@
  * Recognises the usual deletion as events arrive, so that it does not trigger a full analysis.
  * Every acceptor has then voted for the tombstone, which satisfies `mayDeleteVote`.
  */
+
 import { ballotOrder } from '../../../trace/wire/ballots.js';
 import type { AcceptedEvent, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { isTombstoneIn, showsNoVote } from './deletion-replay.js';

@@ -2,6 +2,7 @@
  * Recognises, as events arrive, that a failed request may have taken effect. Requests often fail in
  * a correct run, so a failure alone must not trigger a full analysis.
  */
+
 import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';

@@ -1,9 +1,10 @@
 /** Words an analysis with the values that the nodes logged, in place of the labels of labels.ts. */
+
 import { shortenWithDigest } from '../../../trace/parse/show.js';
-import type { Consequence } from '../../diagnosis/impact-search.js';
-import type { CompiledTrace } from '../../rules/compile.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { Consequence } from '../../diagnosis/impact-search.js';
+import type { CompiledTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import type { Analysis } from '../../types/analysis.js';

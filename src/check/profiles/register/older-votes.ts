@@ -2,6 +2,7 @@
  * Corrects the wording of findings in the analysis of one update. That analysis drops the votes
  * below the update, so it would describe a report of an older vote as a report of no vote.
  */
+
 import { loggedEventOf } from '../../../trace/logged-event.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Finding } from '../../rules/finding.js';

@@ -1,16 +1,20 @@
 /** A register: one value that each ballot may change, as in CASPaxos and lightweight transactions. */
-import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
+
 import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
-import type { Detector } from '../single-decree-monitor.js';
-import { createClassicDetector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 import { votesOf } from '../../single-decree/partial-events.js';
+import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
+import {
+  type Detector,
+  createClassicDetector,
+  createSingleDecreeMonitor,
+} from '../single-decree-monitor.js';
 import { isTombstoneIn, showsNoVote } from './deletion-replay.js';
+import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { createTombstoneRestorer } from './live-deletions.js';
 import { createFailedEffectDetector } from './live-failures.js';
-import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
-import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
 export const registerProfile: CheckProfile = {
   unit: 'ballot',

@@ -7,30 +7,28 @@
  * regardless of values. If it finds a violation or a lost update, further analyses each track one
  * update, using the two values "with" and "without" that update.
  */
-import type { UnknownImpact } from '../../diagnosis/impact-search.js';
+
 import { hasTrait } from '../../../../model/rules/attributes.js';
 import type { Ballot } from '../../../../model/types.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
-import { hasCounterexample } from '../../types/analysis.js';
+import type { UnknownImpact } from '../../diagnosis/impact-search.js';
+import { type CompiledTrace, ballotsIn, compileTrace } from '../../rules/compile.js';
+import { type Finding, isSafetyFinding } from '../../rules/finding.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
+import { votesOf } from '../../single-decree/partial-events.js';
+import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
+import { type Analysis, type UnresolvedFinding, hasCounterexample } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { isTested, findUntestedRules } from '../../types/result.js';
-import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { votesOf } from '../../single-decree/partial-events.js';
-import type { CompiledTrace } from '../../rules/compile.js';
-import { ballotsIn, compileTrace } from '../../rules/compile.js';
-import type { Finding } from '../../rules/finding.js';
-import { isSafetyFinding } from '../../rules/finding.js';
-import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 import { findKeptPromises, mergeBallots } from './abandoned-ballots.js';
+import { eventsInNodeOrder } from './causal-order.js';
 import { isClientEvent, withLinearizability } from './clients.js';
 import { analyzeWithDeletions } from './deletions.js';
-import { eventsInNodeOrder } from './causal-order.js';
-import type { ValueLabeller } from './labels.js';
 import {
+  type ValueLabeller,
   BallotValues,
   isDecisionWithoutBallot,
   uniformLabel,

@@ -2,21 +2,20 @@
  * Finds apparent violations in a register trace that unlogged events may explain. It covers the
  * cases that are missed when the register is checked as single-decree Paxos.
  */
+
 import { ruleNamed } from '../../../../model/rules/rules.js';
+import type { Ballot } from '../../../../model/types.js';
 import { loggedEventOf } from '../../../trace/logged-event.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
-import type { Resolution } from '../../evidence/resolution.js';
-import { resolveFinding } from '../../evidence/resolution.js';
-import { UNLOGGED_PROPOSAL } from '../../single-decree/guessed-values.js';
-import type { BallotValues } from './labels.js';
-import { isDecisionWithoutBallot } from './labels.js';
-import type { Ballot } from '../../../../model/types.js';
+import { type Resolution, resolveFinding } from '../../evidence/resolution.js';
 import type { CompiledTrace } from '../../rules/compile.js';
+import { UNLOGGED_PROPOSAL } from '../../single-decree/guessed-values.js';
+import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
+import { type BallotValues, isDecisionWithoutBallot } from './labels.js';
 
 /**
  * Returns the decisions that name no ballot and whose value may have been proposed in a part of the

@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkAll } from '../../../library/check.js';
 import { buildHeader, colocated } from '../../../testing/traces.js';
 import { eventsOf } from '../../../trace-generator/notation.js';
-import type { Trace } from '../../../trace/trace.js';
-import { readTraces } from '../../../trace/trace.js';
+import { type Trace, readTraces } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 
 async function verdictOf(

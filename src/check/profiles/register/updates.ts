@@ -5,13 +5,12 @@
  * have reported a vote that contains it. Where the trace leaves this open, the update is assumed to
  * be kept.
  */
+
 import { distinct } from '../../../../model/learner.js';
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { includesQuorum } from '../../../../model/quorum.js';
-import type { Ballot } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { type AcceptorSet, includesQuorum } from '../../../../model/quorum.js';
+import { type Ballot, NO_BALLOT } from '../../../../model/types.js';
 import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 interface CastVote {

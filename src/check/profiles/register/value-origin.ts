@@ -1,4 +1,5 @@
 /** Explains a value that no order of operations allows, because the test itself is often the cause. */
+
 import { showJson } from '../../../trace/parse/show.js';
 import { historyProvenanceOf } from '../../../trace/provenance.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';

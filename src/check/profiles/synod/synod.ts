@@ -1,18 +1,18 @@
 /** The check profile for single-decree Paxos. */
+
 import { hasTrait } from '../../../../model/rules/attributes.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { Analysis } from '../../types/analysis.js';
-import { hasCounterexample, isClean } from '../../types/analysis.js';
-import type { CheckContext, CheckProfile } from '../../types/profile.js';
 import { withSlotlessClientRules } from '../../clients/slotless.js';
-import { withClockSkew } from '../../single-decree/clock-skew.js';
-import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { asLogged } from '../../single-decree/infer-fields.js';
 import { isSafetyFinding } from '../../rules/finding.js';
-import { createClassicDetector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
-import { analyzeRegister, looksLikeRegister } from '../register/register.js';
+import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
+import { asLogged } from '../../single-decree/infer-fields.js';
+import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
+import { type Analysis, hasCounterexample, isClean } from '../../types/analysis.js';
+import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { analyzeRegister, looksLikeRegister } from '../register/register.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
 
 export const synodProfile: CheckProfile = {
   unit: 'none',

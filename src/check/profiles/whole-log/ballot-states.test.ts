@@ -2,8 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import { BallotStates } from './ballot-states.js';
-import type { SharedLog } from './shared-log.js';
-import { logPrefix, toComparableLogs, SharedLogFactory } from './shared-log.js';
+import { type SharedLog, logPrefix, toComparableLogs, SharedLogFactory } from './shared-log.js';
 
 const hasPrefix = (log: SharedLog, prefix: SharedLog): boolean =>
   isLogPrefixOf(...toComparableLogs(prefix, log));

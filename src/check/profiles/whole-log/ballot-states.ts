@@ -1,12 +1,13 @@
 /** Tracks the state of each ballot of a whole-log protocol, and the longest chosen logs. */
-import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
-import { commonPrefixLength as modelCommonPrefixLength } from '../../../../model/whole-log/whole-log.js';
-import type { Ballot } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
+
+import { type Ballot, NO_BALLOT } from '../../../../model/types.js';
 import { findFirstIndex } from '../../../../model/util/lists.js';
+import {
+  type LogEnd,
+  commonPrefixLength as modelCommonPrefixLength,
+} from '../../../../model/whole-log/whole-log.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import type { SharedLog } from './shared-log.js';
-import { logPrefix, toComparableLogs } from './shared-log.js';
+import { type SharedLog, logPrefix, toComparableLogs } from './shared-log.js';
 
 /** A promise with the log that it reported. */
 export interface ReceivedPromise {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { checkAll } from '../../../library/check.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../../testing/traces.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import type { CheckResult } from '../../testing/harness.js';
-import { checkAll } from '../../../library/check.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 

@@ -3,6 +3,7 @@
  * votes may precede the trace. The checker can only guess the entries up to it. Each later entry has
  * a logged proposal, which identifies it, so a wrong guess does not affect the findings about it.
  */
+
 import type { Ballot } from '../../../../model/types.js';
 import { commonPrefixLength } from '../../../../model/whole-log/whole-log.js';
 import type {
@@ -12,12 +13,11 @@ import type {
   TraceEvent,
 } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
-import { statedAdoptionOf } from './stated/adoption.js';
+import type { RunState } from './run-state.js';
 import { coveredLengthOf } from './service/covered-length.js';
 import { isInstalled } from './service/installed.js';
-import type { SharedLog } from './shared-log.js';
-import { toComparableLogs } from './shared-log.js';
-import type { RunState } from './run-state.js';
+import { type SharedLog, toComparableLogs } from './shared-log.js';
+import { statedAdoptionOf } from './stated/adoption.js';
 
 /** An acknowledgement of a duplicated message may cover this many entries fewer than its node has. */
 const MAX_ACKNOWLEDGEMENT_LAG_ENTRIES = 16;

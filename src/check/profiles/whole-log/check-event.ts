@@ -1,10 +1,11 @@
 /** Checks one event of a whole-log trace against the rules in model/whole-log */
+
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { onAccepted, onPromise, onRestart } from './acceptors.js';
-import type { WholeLogCheckerState } from './state.js';
 import { onAccept } from './leaders.js';
 import { onChosen, onDecided } from './learners.js';
 import { afterRecovery, onConfigure } from './membership/changes.js';
+import type { WholeLogCheckerState } from './state.js';
 import { recordStatements } from './stated/statements.js';
 
 export function checkWholeLogEvent(

@@ -1,28 +1,30 @@
 /** Checks the events of a whole-log trace as they arrive, without keeping them. */
+
 import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
-import { createImpactBudget } from '../../types/result.js';
-import type { Finding } from '../../rules/finding.js';
-import { firstOfEachRule, worstFailureOf } from '../../rules/finding.js';
-import { findHeaderViolation } from '../../rules/header.js';
-import type { WholeLogFinding } from './finding.js';
-import { WholeLogCheckerState } from './state.js';
-import { linesOfSupport } from './cited-lines.js';
-import { withMinimalCauses } from './minimal-causes.js';
-import { findImpactAt } from './impact.js';
-import { checkWholeLogEvent } from './check-event.js';
-import type { Analysis } from '../../types/analysis.js';
-import { isExcused, withProbableCause } from '../../types/analysis.js';
-import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
 import { IMPACT_SEVERITY } from '../../diagnosis/impact-search.js';
-import type { Boundary } from './boundary.js';
-import { DecidedIndices } from './decided-indices.js';
-import { ServiceChecker } from './service/service-checker.js';
-import { PassedOverLines } from '../../evidence/passed-over.js';
 import { isFlexibleRun } from '../../diagnosis/used-quorums.js';
+import { PassedOverLines } from '../../evidence/passed-over.js';
+import { type Finding, firstOfEachRule, worstFailureOf } from '../../rules/finding.js';
+import { findHeaderViolation } from '../../rules/header.js';
+import { type Analysis, isExcused, withProbableCause } from '../../types/analysis.js';
+import type { CheckContext } from '../../types/profile.js';
+import {
+  type ImpactSearchBudget,
+  type WholeLogImpact,
+  createImpactBudget,
+} from '../../types/result.js';
+import type { Boundary } from './boundary.js';
+import { checkWholeLogEvent } from './check-event.js';
+import { linesOfSupport } from './cited-lines.js';
+import { DecidedIndices } from './decided-indices.js';
+import type { WholeLogFinding } from './finding.js';
+import { findImpactAt } from './impact.js';
+import { withMinimalCauses } from './minimal-causes.js';
+import { ServiceChecker } from './service/service-checker.js';
+import { WholeLogCheckerState } from './state.js';
 
 interface FindingImpact {
   readonly finding: WholeLogFinding;

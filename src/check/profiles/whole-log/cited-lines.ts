@@ -2,6 +2,7 @@
  * Selects the lines to cite when an event lacks support, such as a proposal or a quorum's votes.
  * Minimizing would not find them: nearly every subset of the trace lacks that support too.
  */
+
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';

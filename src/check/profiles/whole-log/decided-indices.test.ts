@@ -3,8 +3,7 @@ import { eventOf } from '../../../trace-generator/notation.js';
 import { commit, ENTRY_CHOSEN, nodesOf } from '../../../trace-generator/whole-log/runs.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { withHeaderDefaults } from '../../checker.js';
-import type { CheckResult } from '../../pipeline.js';
-import { checkTrace } from '../../pipeline.js';
+import { type CheckResult, checkTrace } from '../../pipeline.js';
 
 const RULE = 'decided-only-grows';
 const BALLOT_KINDS = ['promise', 'accept', 'accepted'];

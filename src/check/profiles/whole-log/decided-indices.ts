@@ -2,6 +2,7 @@
  * Checks that each node's decided index only grows. A decrease changes no replicated log, so it is
  * kept apart from the safety violations: it needs no impact search, and must not displace them.
  */
+
 import { allows } from '../../../../model/guard.js';
 import { DECIDED_INDEX_RULE } from '../../../../model/rules/whole-log-rules.js';
 import { decidedOnlyGrows } from '../../../../model/whole-log/whole-log.js';

@@ -5,14 +5,15 @@
  * earlier events. A *doubt* is a blind spot that may have falsified the result. While there is one,
  * no finding that rests on the reconstruction is definite, and no impact is searched.
  */
+
 import { membersOf } from '../../../../model/quorum.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptedEvent, AcceptEvent, TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { BallotState } from './ballot-states.js';
 import type { Boundary } from './boundary.js';
-import { toComparableLogs } from './shared-log.js';
 import type { RunState } from './run-state.js';
+import { toComparableLogs } from './shared-log.js';
 
 /** An unlogged configuration changes which votes suffice, but not which entries a node holds. */
 export const mayHideEntries = (spot: BlindSpot): boolean =>

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckResult } from '../../pipeline.js';
-import { checkTrace } from '../../pipeline.js';
+import { type CheckResult, checkTrace } from '../../pipeline.js';
 
 const NODES = ['a', 'b', 'c'];
 

@@ -1,7 +1,7 @@
 /** The ways in which missing events may explain a whole-log finding. */
+
 import type { Source } from '../../../../model/rules/whole-log-attributes.js';
-import type { Resolution } from '../../evidence/resolution.js';
-import { resolveFinding } from '../../evidence/resolution.js';
+import { type Resolution, resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { UnresolvedFinding } from '../../types/analysis.js';
 import { mayHideEntries } from './doubts.js';

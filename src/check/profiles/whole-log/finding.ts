@@ -1,6 +1,7 @@
 /** A finding in a whole-log trace, and the details that a rule supplies with it. */
-import type { Source } from '../../../../model/rules/whole-log-attributes.js';
+
 import type { AcceptorSet } from '../../../../model/quorum.js';
+import type { Source } from '../../../../model/rules/whole-log-attributes.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { Finding } from '../../rules/finding.js';

@@ -1,7 +1,10 @@
 /** Compares the safety impact with the model of membership changes, which shares no code with the search. */
+
 import { expect, it } from 'vitest';
-import type { MembershipBounds } from '../../../../model/whole-log/membership-cluster.js';
-import { membershipCluster } from '../../../../model/whole-log/membership-cluster.js';
+import {
+  type MembershipBounds,
+  membershipCluster,
+} from '../../../../model/whole-log/membership-cluster.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import { readTraces } from '../../../index.js';
 import { traceOfMembershipRun } from '../../../trace/from-membership-run.js';

@@ -2,16 +2,15 @@
  * Determines the safety impact of a whole-log violation, assuming that all nodes behave correctly
  * from then on.
  */
+
 import type { WholeState } from '../../../../model/whole-log/cluster.js';
 import { logPrefix } from '../../../../model/whole-log/whole-log.js';
-import type { Limits } from '../../evidence/limits.js';
-import { limitOf } from '../../evidence/limits.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { type Limits, limitOf } from '../../evidence/limits.js';
 import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
-import type { WholeLogCheckerState } from './state.js';
-import type { StartState, Restart } from './start-state.js';
-import { buildStartState } from './start-state.js';
 import { hasDisagreement, findDisagreement, isProvenSafe } from './search.js';
+import { type StartState, type Restart, buildStartState } from './start-state.js';
+import type { WholeLogCheckerState } from './state.js';
 
 /**
  * Returns the states from which a run may continue: the start state, and that state after the

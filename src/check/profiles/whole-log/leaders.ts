@@ -1,4 +1,5 @@
 /** Checks the `accept` events of leaders in whole-log protocols. */
+
 import {
   adoptsMostUpToDate,
   compareEnds,
@@ -7,21 +8,20 @@ import {
   leaderHasQuorum,
   leaderOnlyAppends,
   oneLeaderPerBallot,
+  type LogEnd,
 } from '../../../../model/whole-log/whole-log.js';
-import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
-import { recoverStatedLog } from './reconstruction/unstored-entries.js';
-import type { NodeState } from './run-state.js';
-import type { WholeLogCheckerState } from './state.js';
+import { markException } from '../../rules/context.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
-import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
-import type { SharedLog } from './shared-log.js';
-import { adoptedLogEndOf } from './reconstruction/adoption.js';
-import { statedAdoptionOf } from './stated/adoption.js';
-import { reportedLogOf } from './reconstruction/logs.js';
 import { updateChosenLog } from './learners.js';
 import { checkCurrentConfiguration, checkStopSign } from './membership/rules.js';
-import { markException } from '../../rules/context.js';
+import { adoptedLogEndOf } from './reconstruction/adoption.js';
+import { reportedLogOf } from './reconstruction/logs.js';
+import { recoverStatedLog } from './reconstruction/unstored-entries.js';
+import type { NodeState } from './run-state.js';
+import { logPrefix, endOfSharedLog, toComparableLogs, type SharedLog } from './shared-log.js';
+import type { WholeLogCheckerState } from './state.js';
+import { statedAdoptionOf } from './stated/adoption.js';
 
 export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
   const { ballots, logs, symbols } = checkerState;

@@ -2,6 +2,7 @@
  * Tracks which logs are chosen, and checks the `chosen` and `decided` events of whole-log
  * protocols.
  */
+
 import { allows } from '../../../../model/guard.js';
 import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
 import {
@@ -13,13 +14,12 @@ import {
   logsAgree,
 } from '../../../../model/whole-log/whole-log.js';
 import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../trace/wire/wire.js';
-import type { NodeState } from './run-state.js';
-import type { WholeLogCheckerState } from './state.js';
-import type { BallotState } from './ballot-states.js';
-import type { SharedLog } from './shared-log.js';
-import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
-import { describeUnchosenEntry, nodesHoldingLog } from './unchosen-entries.js';
 import type { ShortQuorum } from '../../rules/short-quorum.js';
+import type { BallotState } from './ballot-states.js';
+import type { NodeState } from './run-state.js';
+import { type SharedLog, logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
+import type { WholeLogCheckerState } from './state.js';
+import { describeUnchosenEntry, nodesHoldingLog } from './unchosen-entries.js';
 
 const votersOf = (
   checkerState: WholeLogCheckerState,

@@ -2,13 +2,14 @@
  * Finds the minimal set of earlier events that a whole-log finding needs: without any one of them,
  * the same line would not violate the same rule.
  */
+
 import { minimizeList } from '../../../base/minimize.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import type { Finding } from '../../rules/finding.js';
-import { WholeLogCheckerState } from './state.js';
 import { checkWholeLogEvent } from './check-event.js';
 import { ServiceChecker } from './service/service-checker.js';
+import { WholeLogCheckerState } from './state.js';
 
 /**
  * Returns every finding of these events. It assumes that only the header's undeclared kinds can be

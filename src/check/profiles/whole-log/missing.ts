@@ -2,8 +2,14 @@
  * Describes which unlogged events would make an event of a whole-log trace valid. The checker then
  * tests whether they could lie in a part of the run that the trace does not cover.
  */
-import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
-import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
+
+import {
+  type AcceptorSet,
+  type Quorums,
+  includesQuorum,
+  majorities,
+  setOf,
+} from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { BallotToken } from '../../../trace/wire/wire.js';
 import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js';

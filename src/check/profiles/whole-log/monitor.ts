@@ -2,6 +2,7 @@
  * The monitor for whole-log traces of any length. For a short trace it keeps all events in memory;
  * for a long trace it keeps only the events just before each violation.
  */
+
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type {

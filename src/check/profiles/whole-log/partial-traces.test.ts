@@ -1,4 +1,5 @@
 /** Traces that omit optional fields, or lines of kinds that they do not declare complete. */
+
 import { describe, expect, it } from 'vitest';
 import { buildHeader, buildTrace, RECONSTRUCTED_KINDS } from '../../../testing/traces.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';

@@ -2,6 +2,7 @@
  * Narrows the events that may be missing to those that the logged lines allow. This depends on the
  * merged order, which is a guess, so the result can withhold a pass but never blames a node.
  */
+
 import { includesQuorum } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/types.js';
 import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js';

@@ -1,19 +1,14 @@
 /** The nodes, ballots and chosen entries of a whole-log run, as reconstructed at the current line. */
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { setOf } from '../../../../model/quorum.js';
-import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
-import { compareEnds } from '../../../../model/whole-log/whole-log.js';
-import type { Ballot } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
+
+import { type AcceptorSet, setOf } from '../../../../model/quorum.js';
+import { type Ballot, NO_BALLOT } from '../../../../model/types.js';
+import { type LogEnd, compareEnds } from '../../../../model/whole-log/whole-log.js';
 import type { RestartEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { BlindSpots } from '../../evidence/blind-spots.js';
-import type { BallotState, ChosenLog } from './ballot-states.js';
-import { BallotStates } from './ballot-states.js';
+import { type BallotState, type ChosenLog, BallotStates } from './ballot-states.js';
 import { Membership } from './membership/membership.js';
-import type { SharedLog } from './shared-log.js';
-import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
-import type { StatedLength } from './stated/stated-logs.js';
-import { StatedLogs } from './stated/stated-logs.js';
+import { type SharedLog, logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
+import { type StatedLength, StatedLogs } from './stated/stated-logs.js';
 import { WholeLogSymbols } from './symbols.js';
 
 export interface NodeState {

@@ -9,18 +9,21 @@
  * most partial votes and stops after a fixed number of states, so finding nothing proves nothing.
  * whole-log.test.ts checks the resulting verdict for each rule.
  */
-import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
-import { disjointQuorums, membersOf } from '../../../../model/quorum.js';
-import type { Ballot } from '../../../../model/types.js';
-import type {
-  BallotLog,
-  WholeAction,
-  WholeLogAcceptor,
-  WholeLogRules,
-  WholeState,
-  WholeLogStep,
-} from '../../../../model/whole-log/cluster.js';
+
 import {
+  type AcceptorSet,
+  type Quorums,
+  disjointQuorums,
+  membersOf,
+} from '../../../../model/quorum.js';
+import type { Ballot } from '../../../../model/types.js';
+import {
+  type BallotLog,
+  type WholeAction,
+  type WholeLogAcceptor,
+  type WholeLogRules,
+  type WholeState,
+  type WholeLogStep,
   append,
   ballotOfLeader,
   logEndOf,
@@ -31,15 +34,18 @@ import {
   vote,
   votedLengthIn,
 } from '../../../../model/whole-log/cluster.js';
-import type { WholeLog } from '../../../../model/whole-log/whole-log.js';
-import { commonPrefixLength, isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import { holdsInductiveInvariant } from '../../../../model/whole-log/inductive-invariant.js';
+import {
+  type WholeLog,
+  commonPrefixLength,
+  isLogPrefixOf,
+} from '../../../../model/whole-log/whole-log.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import {
   classesOf,
   quorumRolesOf,
   representativeQuorums,
 } from '../../diagnosis/acceptor-classes.js';
-import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import type { Candidacy, LeaderRights } from './reconstruction/configurations.js';
 
 export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;

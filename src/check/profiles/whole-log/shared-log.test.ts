@@ -1,15 +1,16 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Stamp, WholeLog } from '../../../../model/whole-log/whole-log.js';
 import {
+  type Stamp,
+  type WholeLog,
   logPrefix,
   isLogPrefixOf,
   EMPTY_LOG,
   endOf,
   commonPrefixLength,
 } from '../../../../model/whole-log/whole-log.js';
-import type { SharedLog } from './shared-log.js';
 import {
+  type SharedLog,
   logPrefix as sharedPrefix,
   endOfSharedLog,
   toComparableLogs,

@@ -4,10 +4,10 @@
  * its length, and comparing two logs takes time logarithmic in the number of segments.
  * shared-log.test.ts compares this with the model's plain logs.
  */
+
+import { type Ballot, NO_BALLOT } from '../../../../model/types.js';
 import { rivalLeaderId } from '../../../../model/whole-log/cluster.js';
 import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole-log.js';
-import type { Ballot } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
 
 /** A run of consecutive log entries that one leader appended. */
 export interface LogSegment {

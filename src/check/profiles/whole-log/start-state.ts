@@ -4,27 +4,31 @@
  * leader. Ballots in which nothing more can be chosen are left out, because the longest chosen log
  * already contains their entries.
  */
-import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
-import { includesQuorum, setOf } from '../../../../model/quorum.js';
-import type { BallotLog as ModelLeader, WholeState } from '../../../../model/whole-log/cluster.js';
+
+import { type AcceptorSet, type Quorums, includesQuorum, setOf } from '../../../../model/quorum.js';
+import { type Ballot, type Names, NO_BALLOT } from '../../../../model/types.js';
 import {
+  type BallotLog as ModelLeader,
+  type WholeState,
   ballotOfLeader,
   candidateLeaderId,
   longestQuorumPrefix,
   rivalLeaderId,
 } from '../../../../model/whole-log/cluster.js';
 import type { WholeLog } from '../../../../model/whole-log/whole-log.js';
-import type { Ballot, Names } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
-import { hasBallotBetween } from '../../diagnosis/unseen-ballots.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import { claimedLogOf, durableLogOf } from './reconstruction/logs.js';
-import { ConfigurationsInUse } from './reconstruction/configurations.js';
-import type { Reconfiguration, SearchRules } from './search.js';
-import type { WholeLogCheckerState } from './state.js';
+import { hasBallotBetween } from '../../diagnosis/unseen-ballots.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
-import type { LogSegment, SharedLog } from './shared-log.js';
-import { ancestorAtDepth, lastCommonSegment } from './shared-log.js';
+import { ConfigurationsInUse } from './reconstruction/configurations.js';
+import { claimedLogOf, durableLogOf } from './reconstruction/logs.js';
+import type { Reconfiguration, SearchRules } from './search.js';
+import {
+  type LogSegment,
+  type SharedLog,
+  ancestorAtDepth,
+  lastCommonSegment,
+} from './shared-log.js';
+import type { WholeLogCheckerState } from './state.js';
 
 export interface StartState {
   readonly rules: SearchRules;

@@ -3,12 +3,13 @@
  * acceptors.ts, leaders.ts and learners.ts check each event against it and then apply the event,
  * valid or not.
  */
-import type { Guard } from '../../../../model/guard.js';
-import { allows, blockedBy } from '../../../../model/guard.js';
-import type { RuleId } from '../../../../model/rules/rules.js';
-import { ruleNamed } from '../../../../model/rules/rules.js';
+
+import { type Guard, allows, blockedBy } from '../../../../model/guard.js';
+import { type RuleId, ruleNamed } from '../../../../model/rules/rules.js';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { ExerciseCounts } from '../../rules/context.js';
+import { ExceptionUses } from '../../rules/exception-uses.js';
 import { Boundary } from './boundary.js';
 import { WholeLogClassifier } from './classify.js';
 import { Doubts } from './doubts.js';
@@ -16,8 +17,6 @@ import type { ViolationDetails, WholeLogFinding } from './finding.js';
 import { RunState } from './run-state.js';
 import { Denials } from './stated/denials.js';
 import { kindNeededBy } from './stated/needed-kind.js';
-import { ExceptionUses } from '../../rules/exception-uses.js';
-import type { ExerciseCounts } from '../../rules/context.js';
 
 /**
  * The maximum number of findings that are stored. The first agreement violation, the first

@@ -1,18 +1,18 @@
 /** Records the facts by which a finding is classified, as they stand at the finding's line. */
+
 import type { AcceptorSet } from '../../../../model/quorum.js';
-import type { Source } from '../../../../model/rules/whole-log-attributes.js';
-import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
+import { type Source, wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { MissingEvents } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { Boundary } from './boundary.js';
 import type { Doubts } from './doubts.js';
+import type { ViolationDetails } from './finding.js';
 import { describeMissingEvents } from './missing.js';
 import { narrowToPossible } from './possible-events.js';
-import { toComparableLogs } from './shared-log.js';
-import type { ViolationDetails } from './finding.js';
 import type { RunState } from './run-state.js';
+import { toComparableLogs } from './shared-log.js';
 
 export type Reconstruction = RunState & { readonly boundary: Boundary; readonly doubts: Doubts };
 

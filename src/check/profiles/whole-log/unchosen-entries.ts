@@ -1,10 +1,9 @@
 /** Explains why entries that a node treats as chosen are not. */
-import { includesQuorum } from '../../../../model/quorum.js';
-import type { AcceptorSet } from '../../../../model/quorum.js';
+
+import { includesQuorum, type AcceptorSet } from '../../../../model/quorum.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
-import type { SharedLog } from './shared-log.js';
-import { endOfSharedLog, logPrefix, toComparableLogs } from './shared-log.js';
 import type { ViolationDetails } from './finding.js';
+import { type SharedLog, endOfSharedLog, logPrefix, toComparableLogs } from './shared-log.js';
 import type { WholeLogCheckerState } from './state.js';
 
 /** Returns the nodes whose logs contain all entries of `log`, whether or not they voted for them. */

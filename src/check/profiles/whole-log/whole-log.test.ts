@@ -1,13 +1,13 @@
-import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import { describe, expect, it } from 'vitest';
+import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { Stamp } from '../../../../model/whole-log/whole-log.js';
+import { readTraces } from '../../../index.js';
 import { sampleOf } from '../../../testing/sample.js';
 import { RECONSTRUCTED_KINDS } from '../../../testing/traces.js';
-import { check, checkNodeTraces } from '../../testing/harness.js';
-import { shrink } from '../../shrink.js';
-import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
+import { shrink } from '../../shrink.js';
+import { check, checkNodeTraces } from '../../testing/harness.js';
 
 type Line = Readonly<Record<string, unknown>>;
 type LogEnd = readonly [ballot: number, length: number];

@@ -7,12 +7,13 @@
  * the safety impact of a violation, starting from the small model state that start-state.ts builds.
  * merge/ merges per-node logs.
  */
+
 import { joinParts } from '../../../trace/parts.js';
 import type { CheckProfile } from '../../types/profile.js';
-import { WholeLogMonitor } from './monitor.js';
 import { analyzeJoinedParts } from './merge/merged-check.js';
 import { analyzeWholeLogStreams } from './merge/streaming.js';
 import { findWholeLogViolations } from './minimal-causes.js';
+import { WholeLogMonitor } from './monitor.js';
 
 export const wholeLogProfile: CheckProfile = {
   unit: 'slot',

@@ -1,19 +1,18 @@
 /** `paxcheck check --module`: checks recorded runs against the user's node model. */
+
 import { basename } from 'node:path';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { plural } from '../../../base/base.js';
 import { formatCommand } from '../../../base/shell.js';
 import { UsageError } from '../../../base/usage-error.js';
-import type { Limits } from '../../../check/evidence/limits.js';
-import { limitOf } from '../../../check/evidence/limits.js';
+import { type Limits, limitOf } from '../../../check/evidence/limits.js';
 import { checkModelTrace } from '../../../check/node-model/check.js';
 import type { ModelEvent } from '../../../check/node-model/types.js';
 import { isHeapFull } from '../../../engine/general/heap.nodejs.js';
-import { toInputFailure } from '../../../inputs/sources.js';
 import { isFile } from '../../../inputs/paths.js';
-import type { CheckedModelRun } from '../../../report/check/model-report.js';
-import { describeModelRun } from '../../../report/check/model-report.js';
+import { toInputFailure } from '../../../inputs/sources.js';
+import { type CheckedModelRun, describeModelRun } from '../../../report/check/model-report.js';
 import { addHash, hashOfParts, hashOfText } from '../../../trace/files/hashes.js';
 import { TraceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
@@ -22,15 +21,12 @@ import { loadConvertEvent, withUserModel } from '../../explore/user-model.js';
 import type { ProgressLine } from '../../terminal/progress.js';
 import { VERSION } from '../../terminal/version.js';
 import type { CheckTask } from '../check-file.js';
-import type { RunOutcome } from '../run.js';
-import { toReadFileEntry } from '../run.js';
+import { type RunOutcome, toReadFileEntry } from '../run.js';
 import { isInShard } from '../shard.js';
 import { asConvertEvent } from './convert-event.js';
 import type { ModelVocabulary } from './dialect.js';
-import type { ModelLog, RecordedRun } from './find-runs.js';
-import { findRuns } from './find-runs.js';
-import type { ModelText } from './model-source.js';
-import { readModelText } from './model-source.js';
+import { type ModelLog, type RecordedRun, findRuns } from './find-runs.js';
+import { type ModelText, readModelText } from './model-source.js';
 import { WideIntegers } from './wide-integers.js';
 
 export interface ModuleOptions {

@@ -1,4 +1,5 @@
 /** Calls a model's `convertEvent` export, which turns a logged event into the model's form. */
+
 import { exactNumber, exactNumberText, isExactNumber } from '../../../base/exact-json.js';
 import { hasFields, isObject } from '../../../base/objects.js';
 import { ModelError } from '../../../engine/general/model-error.js';

@@ -2,6 +2,7 @@
  * Recognizes the lines of a model trace among the records of a log file. Loggers and programs also
  * use names such as `message`, `to` and `state`, so the values and the model decide.
  */
+
 import schema from '../../../../spec/schema/model-trace.schema.json' with { type: 'json' };
 import type { LogRecord, TraceDialect } from '../../../trace/files/dialect.js';
 import {
@@ -12,8 +13,7 @@ import {
   withoutRepeats,
 } from '../../../trace/files/logger-fields.js';
 import { isJson, withoutGuess } from '../../../trace/log-lines/text-fields.js';
-import type { RawMember } from '../../../trace/parse/members.js';
-import { decodeJsonString } from '../../../trace/parse/members.js';
+import { type RawMember, decodeJsonString } from '../../../trace/parse/members.js';
 import { findClosestWord } from '../../../trace/parse/spelling.js';
 import { MODEL_TRACE_FORMAT } from '../../../trace/parse/unrecognised.js';
 import { fieldNameOf } from '../../../trace/wire/field-names.js';

@@ -1,4 +1,5 @@
 /** Decides which files of a folder belong to a model trace. */
+
 import { statSync } from 'node:fs';
 import { DOCUMENT_EXTENSION } from '../../../inputs/discovery.js';
 import { isFile } from '../../../inputs/paths.js';

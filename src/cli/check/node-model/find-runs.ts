@@ -1,4 +1,5 @@
 /** Finds the files of model traces, and groups them into runs. */
+
 import { statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { groupBy } from '../../../../model/util/lists.js';

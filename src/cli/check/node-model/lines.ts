@@ -1,22 +1,18 @@
 /** Parses and validates the lines of a model trace (spec/schema/model-trace.schema.json). */
+
 import { isUtf8 } from 'node:buffer';
-import type { ErrorObject } from 'ajv/dist/2020.js';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { type ErrorObject, Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../../spec/schema/model-trace.schema.json' with { type: 'json' };
 import type { ModelDeclarations, ModelLine } from '../../../check/node-model/types.js';
 import { MAX_WRAPPED_BYTES, TraceLineFinder } from '../../../trace/files/trace-line-finder.js';
-import type { SourcePosition } from '../../../trace/parse/errors.js';
-import { TraceError, traceError } from '../../../trace/parse/errors.js';
-import type { Line, LineSkipper } from '../../../trace/parse/lines.js';
-import { LineSplitter } from '../../../trace/parse/lines.js';
-import type { JsonObject } from '../../../trace/parse/parse.js';
-import { parseLine } from '../../../trace/parse/parse.js';
+import { type SourcePosition, TraceError, traceError } from '../../../trace/parse/errors.js';
+import { type Line, type LineSkipper, LineSplitter } from '../../../trace/parse/lines.js';
+import { type JsonObject, parseLine } from '../../../trace/parse/parse.js';
 import { showJson } from '../../../trace/parse/show.js';
 import { didYouMean } from '../../../trace/parse/spelling.js';
 import { MODEL_TRACE_FORMAT } from '../../../trace/parse/unrecognised.js';
 import { fieldNameOf } from '../../../trace/wire/field-names.js';
-import type { ModelVocabulary } from './dialect.js';
-import { ModelDialect } from './dialect.js';
+import { type ModelVocabulary, ModelDialect } from './dialect.js';
 
 export interface ModelHeader extends ModelDeclarations {
   readonly format: string;

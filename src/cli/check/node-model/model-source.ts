@@ -1,4 +1,5 @@
 /** Collects the text of a model and of the files that it imports. */
+
 import { readFileSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 

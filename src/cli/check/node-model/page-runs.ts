@@ -1,16 +1,20 @@
 /** `paxcheck web --module`: gives the page the last steps of each failing run, as a counterexample. */
+
 import { basename } from 'node:path';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import { plural } from '../../../base/base.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { ModelEvent } from '../../../check/node-model/types.js';
-import type { CheckedModelRun } from '../../../report/check/model-report.js';
-import { causeLines, failureOf, statementOf } from '../../../report/check/model-report.js';
+import {
+  type CheckedModelRun,
+  causeLines,
+  failureOf,
+  statementOf,
+} from '../../../report/check/model-report.js';
 import { createProgressLine } from '../../terminal/progress.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import { MAX_PAGE_BYTES } from '../runs/page-traces.js';
-import type { ModuleOptions } from './check-runs.js';
-import { checkRecordedRun, withNodeModel } from './check-runs.js';
+import { type ModuleOptions, checkRecordedRun, withNodeModel } from './check-runs.js';
 import { findRuns } from './find-runs.js';
 
 /** Presents the line that the model does not allow as a last step. */

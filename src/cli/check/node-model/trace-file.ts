@@ -1,4 +1,5 @@
 /** Reads one file of a model trace, and tells which node logged each event. */
+
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
@@ -11,11 +12,15 @@ import { TraceError, traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
 import { parseLine } from '../../../trace/parse/parse.js';
 import { showChoice, showJson } from '../../../trace/parse/show.js';
-import { applyConvertEvent } from './convert-event.js';
-import type { ConvertEvent } from './convert-event.js';
+import { applyConvertEvent, type ConvertEvent } from './convert-event.js';
 import type { ModelVocabulary } from './dialect.js';
-import type { FoundLine, ModelHeader } from './lines.js';
-import { findModelLines, parseModelLine, validateModelLine } from './lines.js';
+import {
+  type FoundLine,
+  type ModelHeader,
+  findModelLines,
+  parseModelLine,
+  validateModelLine,
+} from './lines.js';
 
 /** Returns the node whose name is the file's, apart from extensions. */
 export const nodeNamedBy = (file: string, nodeNames: readonly string[]): string | undefined =>

@@ -2,11 +2,11 @@
  * Lets a model carry integers beyond 2^53. Each becomes a token of plain data that is `===` to the
  * tokens of the same integer, and that ends the check if JavaScript converts it to a number.
  */
+
 import { exactNumberText, isExactNumber } from '../../../base/exact-json.js';
 import { hasFields } from '../../../base/objects.js';
 import type { ModelEvent, ModelMismatch } from '../../../check/node-model/types.js';
-import type { SourcePosition, TraceError } from '../../../trace/parse/errors.js';
-import { traceError } from '../../../trace/parse/errors.js';
+import { type SourcePosition, type TraceError, traceError } from '../../../trace/parse/errors.js';
 import type { ModelText } from './model-source.js';
 
 /** These treat a token unlike a number, and give it no chance to notice. */

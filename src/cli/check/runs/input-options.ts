@@ -1,10 +1,10 @@
 /** The command-line options with which `check`, `shrink`, `web` and `convert` read their input. */
+
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { parseEdnValue } from '../../../history/edn.js';
-import type { HistoryOptions } from '../../../history/options.js';
-import { LAYOUT_NAMES } from '../../../history/options.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { Limits } from '../../../check/evidence/limits.js';
+import { parseEdnValue } from '../../../history/edn.js';
+import { type HistoryOptions, LAYOUT_NAMES } from '../../../history/options.js';
 import { flagOf, integerParser } from '../../terminal/options.js';
 
 export interface InputOptions extends HistoryOptions {

@@ -1,14 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { count } from '../../../base/base.js';
-import type { Limits } from '../../../check/evidence/limits.js';
-import { DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
 import { cloneAcceptors } from '../../../check/diagnosis/testing/clone-acceptors.js';
+import { type Limits, DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
 import { check } from '../../../check/testing/harness.js';
+import { describeCheck } from '../../../report/check/check-report.js';
 import { sampleOf } from '../../../testing/sample.js';
 import { eventOf } from '../../../trace-generator/notation.js';
 import { ruleEntries } from '../../../trace-generator/rule-entries.js';
-import { describeCheck } from '../../../report/check/check-report.js';
 import { parseLimitOption } from './limit-option.js';
 
 const checkLines = (texts: readonly string[], limits?: Limits) =>

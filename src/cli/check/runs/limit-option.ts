@@ -1,8 +1,8 @@
 /** The `--limit NAME=N` option. */
+
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import { count } from '../../../base/base.js';
-import type { Limits } from '../../../check/evidence/limits.js';
-import { DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
+import { type Limits, DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
 import { integerParser } from '../../terminal/options.js';
 
 const NAMES = Object.keys(DEFAULT_LIMITS);

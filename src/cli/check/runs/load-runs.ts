@@ -2,25 +2,24 @@
  * Reads runs into memory for `shrink`, `web` and `convert`. It uses the file discovery of `check`,
  * so all four commands accept the same inputs.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { LimitError, plural } from '../../../base/base.js';
+import { UsageError } from '../../../base/usage-error.js';
 import { isHeapFull } from '../../../engine/general/heap.nodejs.js';
+import { discoverSources } from '../../../inputs/discovery.js';
+import type { CheckSource } from '../../../inputs/sources.js';
 import type { JoinedSource } from '../../../trace/files/joined.js';
 import { describeWarning, TraceError, traceError } from '../../../trace/parse/errors.js';
 import { showJson, toPrintable } from '../../../trace/parse/show.js';
 import { groupParts } from '../../../trace/parts.js';
 import { provenanceOf } from '../../../trace/provenance.js';
-import type { Trace } from '../../../trace/trace.js';
-import { readTraces } from '../../../trace/trace.js';
+import { type Trace, readTraces } from '../../../trace/trace.js';
 import { reportSkippedFiles } from '../../terminal/input-files.js';
-import { UsageError } from '../../../base/usage-error.js';
-import { discoverSources } from '../../../inputs/discovery.js';
-import { LineRelocator, repeatedHeaderError } from '../rotated.js';
-import type { CheckSource } from '../../../inputs/sources.js';
-import type { InputOptions } from './input-options.js';
-import type { RunTraces } from './run.js';
-import { Run } from './run.js';
 import { printError } from '../../terminal/print.js';
+import { LineRelocator, repeatedHeaderError } from '../rotated.js';
+import type { InputOptions } from './input-options.js';
+import { type RunTraces, Run } from './run.js';
 
 /**
  * Yields the runs that `options` select: totally ordered traces as they are read, then the runs

@@ -1,12 +1,13 @@
 /** Prepares runs for the teaching page, and enforces the page's limits before a server starts. */
+
 import { count } from '../../../base/base.js';
+import { UsageError } from '../../../base/usage-error.js';
 import type { Trace } from '../../../trace/trace.js';
 import { tracesOnOriginalLines } from '../../../trace/write.js';
 import { MAX_PAGE_EVENTS } from '../../../web/playback/limits.js';
-import { UsageError } from '../../../base/usage-error.js';
+import { printError } from '../../terminal/print.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
-import { printError } from '../../terminal/print.js';
 
 /** The size limit for all traces together, which are embedded in the page. */
 export const MAX_PAGE_BYTES = 64 * 2 ** 20;

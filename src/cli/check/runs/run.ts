@@ -1,12 +1,17 @@
 /** One run of a cluster in memory, and the forms in which commands need it. */
-import { provenanceOf } from '../../../trace/provenance.js';
+
 import type { Trust } from '../../../check/evidence/types.js';
-import type { CheckOptions, CheckResult } from '../../../check/pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../../../check/pipeline.js';
-import type { OrderedRun } from '../../../check/run-in-order.js';
-import { mergeIntoTotalOrder } from '../../../check/run-in-order.js';
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkNodeLogs,
+  checkTrace,
+  toNodeLogs,
+} from '../../../check/pipeline.js';
+import { type OrderedRun, mergeIntoTotalOrder } from '../../../check/run-in-order.js';
 import { TraceError } from '../../../trace/parse/errors.js';
 import { showJson, toPrintable } from '../../../trace/parse/show.js';
+import { provenanceOf } from '../../../trace/provenance.js';
 import type { Trace } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';

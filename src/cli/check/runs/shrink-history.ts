@@ -1,10 +1,10 @@
 /** Minimizes a register trace whose client operations are not linearizable. */
+
 import { minimizeList } from '../../../base/minimize.js';
 import { checkTrace } from '../../../check/pipeline.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import type { MinimizedTrace } from '../../../check/shrink.js';
-import type { Trace, TracedEvent } from '../../../trace/trace.js';
-import { positionInTrace } from '../../../trace/trace.js';
+import { type Trace, type TracedEvent, positionInTrace } from '../../../trace/trace.js';
 
 const findNonLinearizable = (trace: Trace): Finding | undefined =>
   checkTrace(trace, 'log', { explorations: { left: 0 } }).findings.find(

@@ -1,11 +1,11 @@
 /** Starts and stops the worker threads of `explore --module`. */
-import type { SearchHelpers } from '../../../engine/general/shares/tasks.js';
-import { NeedsOneThread } from '../../../engine/general/shares/tasks.js';
+
 import type { ProtocolOptions } from '../../../engine/general/protocol.js';
+import { type SearchHelpers, NeedsOneThread } from '../../../engine/general/shares/tasks.js';
 import { WorkerHelpers } from '../../../engine/threads/general.nodejs.js';
 import { maxUsableThreads } from '../../terminal/options.js';
-import type { ExploreOptions } from '../explore-options.js';
 import { printError } from '../../terminal/print.js';
+import type { ExploreOptions } from '../explore-options.js';
 
 export interface ModuleSearch extends Pick<ExploreOptions, 'param' | 'invariant'> {
   readonly file: string;

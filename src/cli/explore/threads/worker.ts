@@ -1,4 +1,5 @@
 /** The entry point of a worker thread of `explore --module`. It loads its own copy of the model. */
+
 import { workerData } from 'node:worker_threads';
 import { serveSearch } from '../../../engine/threads/general.nodejs.js';
 import { selectProperties } from '../general.js';

@@ -1,4 +1,5 @@
 /** Temporary projects for the tests of `paxcheck init`. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';

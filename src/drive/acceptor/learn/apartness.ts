@@ -3,9 +3,9 @@
  * same suffix was observed after both and produced different answers. Such a suffix is called a
  * witness.
  */
+
 import type { InputWord } from '../alphabet.js';
-import type { ObservationCursor, Observations } from '../observations.js';
-import { answerKey } from '../observations.js';
+import { type ObservationCursor, type Observations, answerKey } from '../observations.js';
 
 /**
  * Caches, for each pair of input sequences, a suffix that got different answers after the two. Such

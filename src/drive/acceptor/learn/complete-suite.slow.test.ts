@@ -2,13 +2,16 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { referenceAcceptor } from '../../../../model/acceptor.js';
 import { mutantNamed } from '../../../../model/mutants/mutants.js';
-import type { ProposalCode, InputWord } from '../alphabet.js';
-import { Alphabet, NO_PROPOSALS } from '../alphabet.js';
-import { generateCompleteSuite } from './complete-suite.js';
-import type { Hypothesis, MachineState, MealyTransition } from './hypothesis.js';
-import { runMachine } from './hypothesis.js';
-import { computeMinimalMachine } from './minimal-machine.js';
+import { type ProposalCode, type InputWord, Alphabet, NO_PROPOSALS } from '../alphabet.js';
 import { answerKey } from '../observations.js';
+import { generateCompleteSuite } from './complete-suite.js';
+import {
+  type Hypothesis,
+  type MachineState,
+  type MealyTransition,
+  runMachine,
+} from './hypothesis.js';
+import { computeMinimalMachine } from './minimal-machine.js';
 
 const alphabet = new Alphabet({
   ballots: 3,

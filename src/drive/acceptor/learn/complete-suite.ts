@@ -20,9 +20,9 @@
  * complete-suite.slow.test.ts compares the suite with a search of the product machine, on random
  * faulty acceptors.
  */
+
 import { removePrefixes } from '../../../vectors/cases/separating-words.js';
-import type { Alphabet, ProposalCode, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
+import { type Alphabet, type ProposalCode, type InputWord, NO_PROPOSALS } from '../alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 import { StateIdentifiers } from './state-identifiers.js';
 

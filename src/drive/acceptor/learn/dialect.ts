@@ -2,10 +2,11 @@
  * Probes the acceptor's dialect: the behaviours in which correct acceptors may differ
  * (spec/synod.md). The results are reported and do not affect the verdict.
  */
+
 import type { DriveAnswer, DriveReply } from '../../../trace/wire/wire.js';
-import type { Input } from '../alphabet.js';
 import type { Connection } from '../../adapter/connection.js';
 import type { AcceptorSubject } from '../acceptor.js';
+import type { Input } from '../alphabet.js';
 import { formatAcceptorInput } from '../format.js';
 
 export interface DialectTrait {

@@ -3,12 +3,11 @@
  * acceptor's observed answers. Two input sequences lead to the same state unless an observation
  * distinguishes them. The builder queries the acceptor where the observations are insufficient.
  */
-import type { ProposalCode, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
-import { findWitness } from './apartness.js';
-import type { ObservationNode, Observations } from '../observations.js';
-import { answerKey } from '../observations.js';
+
 import type { AcceptorAnswer } from '../acceptor.js';
+import { type ProposalCode, type InputWord, NO_PROPOSALS } from '../alphabet.js';
+import { type ObservationNode, type Observations, answerKey } from '../observations.js';
+import { findWitness } from './apartness.js';
 
 export interface MealyTransition {
   readonly to: number;

@@ -1,10 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import type { MachineFile } from '../../../trace/wire/wire.js';
+import { mutantModule } from '../../../../conformance/subjects/mutant.js';
+import * as seed from '../../../../conformance/subjects/seed.js';
 import { mutantNamed } from '../../../../model/mutants/mutants.js';
-import { Alphabet } from '../alphabet.js';
-import { findDifferences } from './reference-differences.js';
-import type { DriveOptions, LearnReport, Learned } from '../../drive.js';
+import type { MachineFile } from '../../../trace/wire/wire.js';
+import type { AcceptorModule } from '../../adapter/module/module.js';
 import {
+  type DriveOptions,
+  type LearnReport,
+  type Learned,
   MachineFileError,
   describeLearned,
   driveModule,
@@ -13,11 +16,10 @@ import {
   readMachine,
   storedAcceptor,
 } from '../../drive.js';
-import type { AcceptorModule } from '../../adapter/module/module.js';
-import { stateNames } from './state-names.js';
-import { mutantModule } from '../../../../conformance/subjects/mutant.js';
-import * as seed from '../../../../conformance/subjects/seed.js';
+import { Alphabet } from '../alphabet.js';
 import { computeMinimalMachine } from './minimal-machine.js';
+import { findDifferences } from './reference-differences.js';
+import { stateNames } from './state-names.js';
 
 const learn = (module: AcceptorModule, options: DriveOptions = {}): Promise<Learned> =>
   learnModule(module, 'module', { length: 3, ...options });

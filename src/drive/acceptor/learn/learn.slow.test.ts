@@ -1,18 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
-import type { Reply } from '../../../../model/types.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
+import { type AcceptorMachine, type Step, referenceAcceptor } from '../../../../model/acceptor.js';
 import { mutantNamed } from '../../../../model/mutants/mutants.js';
-import type { Alphabet } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
-import { LocalConnection } from '../../adapter/module/module.js';
-import { toModelAcceptor } from './machine.js';
+import type { Reply } from '../../../../model/types.js';
 import { modelAcceptor } from '../../adapter/module/model-acceptor.js';
-import type { StudyOptions } from '../suite/study.js';
-import { studyAcceptor } from '../suite/study.js';
-import { openAcceptorSubject } from '../acceptor.js';
+import { LocalConnection } from '../../adapter/module/module.js';
 import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import { openAcceptorSubject } from '../acceptor.js';
+import { type Alphabet, NO_PROPOSALS } from '../alphabet.js';
+import { type StudyOptions, studyAcceptor } from '../suite/study.js';
+import { toModelAcceptor } from './machine.js';
 
 const options: StudyOptions = {
   ballots: 3,

@@ -17,11 +17,16 @@
  * machine to a model acceptor, and machine-check.ts checks it against the rules. machine-file.ts,
  * machine-dot.ts, reference-differences.ts and dialect.ts produce output.
  */
+
 import type { InputWord } from '../alphabet.js';
-import type { MergePolicy, Hypothesis } from './hypothesis.js';
-import { buildHypothesis, findDisagreement, runMachine } from './hypothesis.js';
-import type { Observations } from '../observations.js';
-import { answerKey } from '../observations.js';
+import { type Observations, answerKey } from '../observations.js';
+import {
+  type MergePolicy,
+  type Hypothesis,
+  buildHypothesis,
+  findDisagreement,
+  runMachine,
+} from './hypothesis.js';
 
 export interface LearnOptions {
   /** Learning fails if the machine would need more states than this. Default: 400. */

@@ -3,12 +3,11 @@
  * cluster can send. If the machine satisfies all rules of severity `safety`, agreement holds in a
  * cluster of such acceptors of any size (spec/synod.md).
  */
-import type { Alphabet, ProposalCode, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
-import type { Hypothesis } from './hypothesis.js';
-import type { AcceptorContext } from '../check-answer.js';
-import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../check-answer.js';
+
+import { type Alphabet, type ProposalCode, type InputWord, NO_PROPOSALS } from '../alphabet.js';
+import { type AcceptorContext, INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../check-answer.js';
 import { isSafetyRule } from '../review.js';
+import type { Hypothesis } from './hypothesis.js';
 
 export interface MachineCheck {
   /** A shortest violating input sequence for each violated rule. */

@@ -2,11 +2,12 @@
  * Renders a learned machine for Graphviz. Self-loops on which the acceptor only refuses or stays
  * silent are omitted, and a comment in the output notes the omission.
  */
-import type { Alphabet } from '../alphabet.js';
+
 import { quoteDotString } from '../../../report/explore/graph-export.js';
+import type { Alphabet } from '../alphabet.js';
+import { formatAcceptorInput, formatAcceptorReplies } from '../format.js';
 import type { Hypothesis } from './hypothesis.js';
 import { stateNames } from './state-names.js';
-import { formatAcceptorInput, formatAcceptorReplies } from '../format.js';
 
 /** Returns the contents of a .dot file. The output is deterministic. */
 export function formatMachineDot(alphabet: Alphabet, machine: Hypothesis, title: string): string {

@@ -2,6 +2,7 @@
  * Writes and reads learned machines in the format `paxcheck-machine` version 1
  * (spec/machine-format.md). Files are validated as untrusted input.
  */
+
 import type { Reply } from '../../../../model/types.js';
 import type {
   HelloAnswer,
@@ -10,12 +11,11 @@ import type {
   StoredMove,
   StoredReply,
 } from '../../../trace/wire/wire.js';
-import type { ProposalCode, Input } from '../alphabet.js';
-import { Alphabet, NO_PROPOSALS } from '../alphabet.js';
+import { findMachineFileProblem } from '../../adapter/validate.js';
+import { type ProposalCode, type Input, Alphabet, NO_PROPOSALS } from '../alphabet.js';
+import { formatAcceptorInput } from '../format.js';
 import type { Hypothesis, MealyTransition } from './hypothesis.js';
 import { stateNames } from './state-names.js';
-import { findMachineFileProblem } from '../../adapter/validate.js';
-import { formatAcceptorInput } from '../format.js';
 
 /** Thrown when a file does not contain a valid state machine for an acceptor. */
 export class MachineFileError extends Error {

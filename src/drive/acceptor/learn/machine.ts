@@ -2,6 +2,7 @@
  * Wraps a learned state machine in the model checker's acceptor interface, so that a cluster of
  * such acceptors can be model-checked.
  */
+
 import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
 import type { Alphabet } from '../alphabet.js';
 import type { Hypothesis } from './hypothesis.js';

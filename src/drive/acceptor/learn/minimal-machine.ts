@@ -2,6 +2,7 @@
  * Computes the minimal Mealy machine of an acceptor that is defined in paxcheck's Paxos model. No
  * learning is needed, because the acceptor's states can be enumerated directly.
  */
+
 import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
 import type { Alphabet, InputWord } from '../alphabet.js';
 import type { Hypothesis } from './hypothesis.js';

@@ -2,15 +2,13 @@
  * Generates and runs long, seeded random input sequences, to find behaviour that appears only after
  * many inputs.
  */
+
 import { randomBelow, randomSequence } from '../../../base/random.js';
-import type { Alphabet, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
-import type { Hypothesis } from './hypothesis.js';
-import { runMachine } from './hypothesis.js';
-import { INITIAL_ACCEPTOR_CONTEXT, TYPE_OK_RULE, checkAnswer } from '../check-answer.js';
-import type { Observations } from '../observations.js';
-import { answerKey } from '../observations.js';
 import type { AcceptorAnswer } from '../acceptor.js';
+import { type Alphabet, type InputWord, NO_PROPOSALS } from '../alphabet.js';
+import { INITIAL_ACCEPTOR_CONTEXT, TYPE_OK_RULE, checkAnswer } from '../check-answer.js';
+import { type Observations, answerKey } from '../observations.js';
+import { type Hypothesis, runMachine } from './hypothesis.js';
 
 export interface WalkOptions {
   readonly count: number;

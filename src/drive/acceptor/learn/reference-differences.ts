@@ -2,16 +2,21 @@
  * Compares a learned machine with the reference acceptor, and finds a shortest input sequence for
  * each kind of difference.
  */
-import type { AcceptorMachine } from '../../../../model/acceptor.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../../model/acceptor.js';
 import type { Reply } from '../../../../model/types.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
-import type { Alphabet, ProposalCode, Input, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
+import type { AcceptorAnswer } from '../acceptor.js';
+import {
+  type Alphabet,
+  type ProposalCode,
+  type Input,
+  type InputWord,
+  NO_PROPOSALS,
+} from '../alphabet.js';
+import { formatAcceptorInput, formatAcceptorReplies } from '../format.js';
 import { renameValuesByBallot } from '../value-symmetry.js';
 import type { Hypothesis } from './hypothesis.js';
-import type { AcceptorAnswer } from '../acceptor.js';
 import { stepModelAcceptor } from './minimal-machine.js';
-import { formatAcceptorInput, formatAcceptorReplies } from '../format.js';
 
 export interface ReferenceDifference {
   /**

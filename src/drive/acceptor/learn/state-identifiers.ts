@@ -2,13 +2,11 @@
  * Computes harmonised state identifiers: for each pair of states, input suffixes that separate
  * them. Both states of a pair are tested with the same suffixes.
  */
-import type { PairedMachine } from '../../../vectors/cases/separating-words.js';
-import { findSeparatingWord } from '../../../vectors/cases/separating-words.js';
-import type { Alphabet, ProposalCode, InputWord } from '../alphabet.js';
-import { NO_PROPOSALS } from '../alphabet.js';
-import type { Hypothesis } from './hypothesis.js';
-import { runMachineFrom } from './hypothesis.js';
+
+import { type PairedMachine, findSeparatingWord } from '../../../vectors/cases/separating-words.js';
+import { type Alphabet, type ProposalCode, type InputWord, NO_PROPOSALS } from '../alphabet.js';
 import { answerKey } from '../observations.js';
+import { type Hypothesis, runMachineFrom } from './hypothesis.js';
 
 interface StateWithBindings {
   readonly state: number;

@@ -2,14 +2,17 @@
  * Names the states of a learned machine. A state that behaves like a state of the reference
  * acceptor is named after that state's promised ballot and vote.
  */
-import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
-import type { Reply } from '../../../../model/types.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
-import { showVote } from '../../../../model/types.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../../model/acceptor.js';
+import { type Reply, showVote } from '../../../../model/types.js';
 import type { Alphabet, ProposalCode, InputWord } from '../alphabet.js';
+import { formatAcceptorInput } from '../format.js';
 import type { Hypothesis } from './hypothesis.js';
 import { stepModelAcceptor } from './minimal-machine.js';
-import { formatAcceptorInput } from '../format.js';
 
 const reference = referenceAcceptor as AcceptorMachine;
 const nonNackRepliesKey = (replies: readonly Reply[]): string =>

@@ -2,11 +2,12 @@
  * Wraps a machine read from a file as an acceptor module, so that it can be learned and
  * model-checked like any implementation.
  */
+
 import type { DriveReply } from '../../../trace/wire/wire.js';
 import type { AcceptorModule, LocalAcceptor, Released } from '../../adapter/module/module.js';
+import { TokenCodec, defaultNaming } from '../../adapter/module/tokens.js';
 import { UNEQUAL_WORDS } from '../alternative-namings.js';
 import type { StoredMachine } from './machine-file.js';
-import { TokenCodec, defaultNaming } from '../../adapter/module/tokens.js';
 
 /** The suite names the machine's values by letters in some sequences, and by words in others. */
 interface Instance {

@@ -2,11 +2,12 @@
  * The acceptor suite's report, as stable JSON in the format `paxcheck-drive` version 1
  * (spec/driver-protocol.md).
  */
+
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { Counterexample, SingleRoleReport } from '../../common-report.js';
 import type { RuleViolationInRun } from '../blame.js';
 import type { ViolationCase } from '../case.js';
 import type { ReplayResult } from '../replay.js';
-import type { Counterexample, SingleRoleReport } from '../../common-report.js';
 import type { SuiteBounds } from '../suite/bounds.js';
 
 export interface Consequence extends Counterexample {

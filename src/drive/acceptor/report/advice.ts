@@ -1,4 +1,5 @@
 /** Suggests a fix for each violated rule or property. */
+
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { RULE_GUIDES } from '../../../report/text/rule-guides.js';
 import { TOO_MANY_STATES } from '../suite/study.js';

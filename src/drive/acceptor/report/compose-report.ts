@@ -1,39 +1,46 @@
 /** Assembles the acceptor report from the suite's findings. */
+
 import { CLEAR, SET } from '../../../../model/bit-register.js';
-import { describeViolation } from '../../../engine/paxos/engine.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { fastAnyValue } from '../../../../model/synod.js';
+import { isSameJson } from '../../../base/objects.js';
+import { describeViolation } from '../../../engine/paxos/engine.js';
 import { describeRun } from '../../../report/text/run.js';
 import { traceOfRun } from '../../../trace/from-run.js';
-import type { AcceptorReport, Consequence } from './acceptor-report.js';
-import { adviceFor } from './advice.js';
-import type { ViolationCase } from '../case.js';
+import { defaultNaming } from '../../adapter/module/tokens.js';
+import {
+  type CountedRuleResult,
+  type Nondeterminism,
+  composeCommonReport,
+  ruleResultOf,
+} from '../../common-report.js';
+import type { Terms } from '../../terms.js';
+import type { Impact } from '../../verdict.js';
+import { UNEQUAL_WORDS } from '../alternative-namings.js';
 import { findViolationsInRun } from '../blame.js';
-import { findSafetyViolation, findProperty, nonReferenceIndexes } from '../impact.js';
-import type { SuiteFindings } from '../suite/findings.js';
-import { RISING_BALLOT_TESTS } from '../suite/findings.js';
+import type { ViolationCase } from '../case.js';
 import { TYPE_OK_RULE } from '../check-answer.js';
+import { formatMentions, formatAcceptorInput, formatAcceptorStep } from '../format.js';
+import { findSafetyViolation, findProperty, nonReferenceIndexes } from '../impact.js';
 import { answerKey } from '../observations.js';
 import { isSafetyRule } from '../review.js';
-import { defaultNaming } from '../../adapter/module/tokens.js';
 import { suiteBoundsOf } from '../suite/bounds.js';
-import { formatMentions, formatAcceptorInput, formatAcceptorStep } from '../format.js';
-import { listAssumptions, listUncheckedAspects } from './report-caveats.js';
-import type { CountedRuleResult, Nondeterminism } from '../../common-report.js';
-import { composeCommonReport, ruleResultOf } from '../../common-report.js';
-import type { Impact } from '../../verdict.js';
 import {
   acceptorEvidence,
   acceptorVerdict,
   isSafeAtAnyLength,
   summarizeVerdict,
 } from '../suite/evidence.js';
+import { type SuiteFindings, RISING_BALLOT_TESTS } from '../suite/findings.js';
 import type { LaterViolations } from '../suite/later-violations.js';
-import type { LongLogFailure, LongLogResults } from '../suite/long-logs.js';
-import { summarizeLongLogFailure } from '../suite/long-logs.js';
-import { UNEQUAL_WORDS } from '../alternative-namings.js';
-import { isSameJson } from '../../../base/objects.js';
-import type { Terms } from '../../terms.js';
+import {
+  type LongLogFailure,
+  type LongLogResults,
+  summarizeLongLogFailure,
+} from '../suite/long-logs.js';
+import type { AcceptorReport, Consequence } from './acceptor-report.js';
+import { adviceFor } from './advice.js';
+import { listAssumptions, listUncheckedAspects } from './report-caveats.js';
 
 /** Returns true if the findings need no ballot or value that an adapter could declare unsupported. */
 function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): boolean {

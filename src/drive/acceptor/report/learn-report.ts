@@ -3,17 +3,17 @@
  * suite's report with the learned state machine, its differences from the reference acceptor, and
  * its dialect (the choices on which correct acceptors differ).
  */
+
 import { plural } from '../../../base/base.js';
-import type { MachineFile } from '../../../trace/wire/wire.js';
-import type { AcceptorReport } from './acceptor-report.js';
-import type { DialectTrait } from '../learn/dialect.js';
-import type { ReferenceDifference } from '../learn/reference-differences.js';
-import { findDifferences } from '../learn/reference-differences.js';
-import type { SuiteFindings } from '../suite/findings.js';
-import { formatMachineDot } from '../learn/machine-dot.js';
-import { toMachineFile } from '../learn/machine-file.js';
 import type { DriveTextOptions } from '../../../report/text/drive-layout.js';
 import { toReportLine } from '../../../report/text/terminal.js';
+import type { MachineFile } from '../../../trace/wire/wire.js';
+import type { DialectTrait } from '../learn/dialect.js';
+import { formatMachineDot } from '../learn/machine-dot.js';
+import { toMachineFile } from '../learn/machine-file.js';
+import { type ReferenceDifference, findDifferences } from '../learn/reference-differences.js';
+import type { SuiteFindings } from '../suite/findings.js';
+import type { AcceptorReport } from './acceptor-report.js';
 import { describeReport } from './report-text.js';
 
 export interface LearnReport extends Omit<AcceptorReport, 'format'> {

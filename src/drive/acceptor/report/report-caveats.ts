@@ -1,9 +1,10 @@
 /** Lists the assumptions behind an acceptor's verdict, and the aspects that were not tested. */
-import { highestTestedCounter } from '../alternative-namings.js';
+
 import { count, plural } from '../../../base/base.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
+import { highestTestedCounter } from '../alternative-namings.js';
 import type { SuiteFindings, SuiteOptions } from '../suite/findings.js';
 import type { AcceptorStudy } from '../suite/study.js';
-import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 /** Returns true if the acceptor was observed to promise the same ballot twice. */
 function repeatsPromises({ observations, alphabet }: SuiteFindings['study']): boolean {

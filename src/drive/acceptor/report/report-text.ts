@@ -2,15 +2,14 @@
  * Formats the acceptor report as text: the verdict, the violating sequence, its safety impact, and
  * the bounds of the test.
  */
+
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import { formatCommand } from '../../../base/shell.js';
-import type {
-  DriveTextOptions,
-  LabelledDetail,
-  ViolationText,
-} from '../../../report/text/drive-layout.js';
 import {
+  type DriveTextOptions,
+  type LabelledDetail,
+  type ViolationText,
   PLACEHOLDER_INVOCATION,
   formatDetail,
   violationDetails,
@@ -18,10 +17,10 @@ import {
   layOutSingleRoleReport,
 } from '../../../report/text/drive-layout.js';
 import { indent, numberLines } from '../../../report/text/lines.js';
-import type { AcceptorReport, Consequence } from './acceptor-report.js';
 import type { ViolationCase } from '../case.js';
 import { TYPE_OK_RULE } from '../check-answer.js';
 import { describeSuiteGuarantee } from '../suite/bounds.js';
+import type { AcceptorReport, Consequence } from './acceptor-report.js';
 
 export function describeReport(report: AcceptorReport, options: DriveTextOptions = {}): string[] {
   const deviationLines = report.deviations.flatMap(({ property, because }) => [

@@ -2,6 +2,7 @@
  * Describes the guarantee given by the conformance suite that compares an acceptor with its learned
  * state machine.
  */
+
 import { count } from '../../../base/base.js';
 import type { AcceptorStudy } from './study.js';
 

@@ -1,12 +1,11 @@
 /** Extracts the evidence for a verdict from the acceptor suite's findings, and summarizes it. */
+
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
+import { type Impact, type SuiteEvidence, decideVerdict } from '../../verdict.js';
 import { findSafetyViolation } from '../impact.js';
 import { isSafetyRule } from '../review.js';
-import type { Impact, SuiteEvidence } from '../../verdict.js';
-import { decideVerdict } from '../../verdict.js';
-import type { SuiteFindings } from './findings.js';
-import { BALLOTS_TO_LOSE_VALUE } from './findings.js';
+import { type SuiteFindings, BALLOTS_TO_LOSE_VALUE } from './findings.js';
 
 export const acceptorEvidence = (findings: SuiteFindings): SuiteEvidence => ({
   impacts: listImpacts(findings),

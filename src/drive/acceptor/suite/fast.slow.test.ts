@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AcceptorModule } from '../../drive.js';
-import { driveModule } from '../../drive.js';
+import { type AcceptorModule, driveModule } from '../../drive.js';
 
 interface AcceptorVariant {
   /** Injects a bug: the acceptor votes for two different values in the same fast ballot. */

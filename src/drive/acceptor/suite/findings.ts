@@ -1,16 +1,16 @@
 /**
  * The options of the acceptor suite, and the results that it collects before computing a verdict.
  */
+
+import type { TokenNaming } from '../../adapter/module/tokens.js';
 import { SEARCH_DEFAULTS } from '../../defaults.js';
+import type { AcceptorSubject } from '../acceptor.js';
 import type { Alphabet } from '../alphabet.js';
 import type { ViolationCase } from '../case.js';
-import type { ImpactSearchResult } from '../impact.js';
-import { CLUSTER_SIZE } from '../impact.js';
+import { type ImpactSearchResult, CLUSTER_SIZE } from '../impact.js';
 import type { ReplayResult } from '../replay.js';
 import type { LaterViolations } from './later-violations.js';
 import type { AcceptorStudy, StudyOptions } from './study.js';
-import type { AcceptorSubject } from '../acceptor.js';
-import type { TokenNaming } from '../../adapter/module/tokens.js';
 
 export interface SuiteOptions extends StudyOptions {
   /** The state limit for model-checking the cluster. */

@@ -1,4 +1,5 @@
 /** Collects the violations that the acceptor suite finds when it goes on past known failures. */
+
 import type { ViolationCase } from '../case.js';
 import { RESTART_TEXT } from '../format.js';
 

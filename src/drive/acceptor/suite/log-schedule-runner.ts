@@ -3,13 +3,15 @@
  * correct acceptors and correct leaders. The simulation keeps one single-decree Paxos model per
  * slot, and feeds the real acceptor's replies into those models.
  */
-import type { AcceptorMachine } from '../../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
+
+import { type AcceptorMachine, referenceAcceptor } from '../../../../model/acceptor.js';
 import { highestPromise, highestVoteBelow } from '../../../../model/history.js';
 import { chosenValues } from '../../../../model/learner.js';
 import { namesIn, repliesIn, slotOf } from '../../../../model/slots.js';
-import type { Action, Cluster, Transition } from '../../../../model/synod.js';
 import {
+  type Action,
+  type Cluster,
+  type Transition,
   afterStep,
   initialCluster,
   isEnabled,
@@ -18,16 +20,18 @@ import {
   take,
 } from '../../../../model/synod.js';
 import type { Reply, Value } from '../../../../model/types.js';
+import { DriverError } from '../../adapter/error.js';
 import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 import type { Input } from '../alphabet.js';
+import {
+  type AcceptorViolation,
+  findReplyViolations,
+  checkDecisionIsChosen,
+} from '../check-answer.js';
 import { CLUSTER_SIZE } from '../impact.js';
-import type { AcceptorViolation } from '../check-answer.js';
-import { findReplyViolations, checkDecisionIsChosen } from '../check-answer.js';
 import { isSafetyRule } from '../review.js';
-import { DriverError } from '../../adapter/error.js';
+import { type LogMove, LOG_TEST_BALLOTS, SUBJECT_INDEX, VALUES_PER_SLOT } from './log-schedules.js';
 import type { InputFailure } from './refusals.js';
-import type { LogMove } from './log-schedules.js';
-import { LOG_TEST_BALLOTS, SUBJECT_INDEX, VALUES_PER_SLOT } from './log-schedules.js';
 
 /**
  * A model acceptor that never replies. It stands in for the acceptor under test, so that only

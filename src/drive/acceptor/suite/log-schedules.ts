@@ -3,9 +3,9 @@
  * ascending order, and each uses a quorum of two of the three acceptors. Decision notifications,
  * log truncations, snapshot installations and restarts are interleaved with the ballots.
  */
+
 import type { AcceptorIndex, Ballot, Value } from '../../../../model/types.js';
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
+import { type RandomNumbers, randomBelow } from '../../../base/random.js';
 import type { DriveCaps } from '../../../trace/wire/wire.js';
 
 /**

@@ -6,9 +6,11 @@ import {
 } from '../../../../conformance/subjects/logs/acceptor.js';
 import { promiseReportsHighestVote } from '../../../../model/rules/acceptor-rules.js';
 import { check } from '../../../check/testing/harness.js';
-import { openAcceptorSubject } from '../acceptor.js';
-import type { AcceptorModule, NamedInputs } from '../../drive.js';
+import { LocalConnection } from '../../adapter/module/module.js';
+import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
 import {
+  type AcceptorModule,
+  type NamedInputs,
   SUITE_DEFAULTS,
   driveModule,
   createModuleTarget,
@@ -16,10 +18,8 @@ import {
   parseInputs,
   learnModule,
 } from '../../drive.js';
-import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
-import { LocalConnection } from '../../adapter/module/module.js';
-import type { LongLogResults } from './long-logs.js';
-import { runLongLogs } from './long-logs.js';
+import { openAcceptorSubject } from '../acceptor.js';
+import { type LongLogResults, runLongLogs } from './long-logs.js';
 
 const testLongLogs = async (module: AcceptorModule): Promise<LongLogResults> =>
   runLongLogs(

@@ -5,45 +5,46 @@
  * log-schedule-runner.ts runs them. This module minimizes a failing schedule and model-checks
  * whether it can lead to disagreement.
  */
+
 import { distinct, referenceLearner } from '../../../../model/learner.js';
 import { namesIn, slotOf } from '../../../../model/slots.js';
-import type { Synod } from '../../../../model/synod.js';
-import { initialCluster } from '../../../../model/synod.js';
-import type { Value } from '../../../../model/types.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
+import { type Synod, initialCluster } from '../../../../model/synod.js';
+import { type Value, PLAIN_NAMES } from '../../../../model/types.js';
 import { withoutEachChunk } from '../../../base/minimize.js';
 import { randomNumbers } from '../../../base/random.js';
 import type { Run } from '../../../engine/paxos/counterexample/run.js';
 import { explore } from '../../../engine/paxos/engine.js';
 import { describeRun } from '../../../report/text/run.js';
 import { traceOfRun } from '../../../trace/from-run.js';
+import { type DriverError, isRepeatable } from '../../adapter/error.js';
+import { defaultNaming } from '../../adapter/module/tokens.js';
 import type { AcceptorSubject } from '../acceptor.js';
 import { unequalNaming } from '../alternative-namings.js';
 import type { ViolationCase } from '../case.js';
-import { findSafetyViolation } from '../impact.js';
 import {
   formatDecisions,
   formatAcceptorInput,
   formatAcceptorReplies,
   formatAcceptorStep,
 } from '../format.js';
-import type { DriverError } from '../../adapter/error.js';
-import { isRepeatable } from '../../adapter/error.js';
-import { defaultNaming } from '../../adapter/module/tokens.js';
+import { findSafetyViolation } from '../impact.js';
 import type { AcceptorReport, Consequence } from '../report/acceptor-report.js';
 import type { SuiteOptions } from './findings.js';
-import type { LogMove } from './log-schedules.js';
 import {
+  type LogOutcome,
+  type LogViolation,
+  SINGLE_SLOT_PROTOCOL,
+  runLogSchedule,
+} from './log-schedule-runner.js';
+import {
+  type LogMove,
   LOG_TEST_BALLOTS,
   LOG_TEST_SIZES,
   VALUES_PER_SLOT,
   generateSchedule,
   scriptedSchedules,
 } from './log-schedules.js';
-import type { LogOutcome, LogViolation } from './log-schedule-runner.js';
-import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
-import type { InputFailure } from './refusals.js';
-import { explainFailure, failsOnFirstVote, findFailure } from './refusals.js';
+import { type InputFailure, explainFailure, failsOnFirstVote, findFailure } from './refusals.js';
 
 /**
  * The maximum number of failing schedules that are minimized and model-checked, both in total and

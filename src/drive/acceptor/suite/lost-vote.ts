@@ -4,9 +4,12 @@
  * omitted vote helps one majority choose a value. The faulty promise then lets a later leader get a
  * different value chosen by another majority.
  */
+
 import { chosenValues } from '../../../../model/learner.js';
-import type { Action, Cluster, Transition } from '../../../../model/synod.js';
 import {
+  type Action,
+  type Cluster,
+  type Transition,
   initialCluster,
   isEnabled,
   messageHistoryOf,
@@ -17,9 +20,13 @@ import type { Ballot, Value } from '../../../../model/types.js';
 import type { Run } from '../../../engine/paxos/counterexample/run.js';
 import type { Alphabet } from '../alphabet.js';
 import type { ObservedSequence } from '../case.js';
-import type { ImpactSearchResult } from '../impact.js';
-import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../impact.js';
 import { actionOf } from '../format.js';
+import {
+  type ImpactSearchResult,
+  CLUSTER_SIZE,
+  mixWithReferenceAcceptors,
+  createReplayMachine,
+} from '../impact.js';
 
 /**
  * The indexes of the two correct acceptors in the constructed counterexample; acceptor 0 is the

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { mutantModule } from '../../../../conformance/subjects/mutant.js';
 import {
   RARE_BUG_ACCEPTORS,
   strictCounterAcceptor,
   shortJournal,
 } from '../../../../conformance/subjects/occasional.js';
-import { mutantModule } from '../../../../conformance/subjects/mutant.js';
 import { driveModule } from '../../drive.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;

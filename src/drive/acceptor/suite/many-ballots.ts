@@ -2,24 +2,27 @@
  * Finds bugs that need more ballots than the exhaustive sequences use: a vote lost after many
  * ballots, or a rule violation that affects agreement only in the fourth ballot.
  */
-import type { BallotToken } from '../../../trace/wire/wire.js';
+
 import { randomBelow, randomSequence } from '../../../base/random.js';
+import type { BallotToken } from '../../../trace/wire/wire.js';
+import { defaultNaming } from '../../adapter/module/tokens.js';
 import type { AcceptorSubject } from '../acceptor.js';
-import type { InputWord } from '../alphabet.js';
-import { Alphabet } from '../alphabet.js';
-import type { ViolationCase, ObservedSequence } from '../case.js';
-import { reproduceCase } from '../case.js';
+import { type InputWord, Alphabet } from '../alphabet.js';
+import { type ViolationCase, type ObservedSequence, reproduceCase } from '../case.js';
 import { findSafetyViolation, withAllAcceptorsFaulty } from '../impact.js';
-import { buildLostVoteCounterexample } from './lost-vote.js';
+import { findViolatingPrefix, runWalks } from '../learn/random-walks.js';
 import { Observations } from '../observations.js';
 import { replayRun } from '../replay.js';
 import { isSafetyRule, reviewObservations } from '../review.js';
 import { SequenceRunner } from '../runner.js';
-import { findViolatingPrefix, runWalks } from '../learn/random-walks.js';
-import { defaultNaming } from '../../adapter/module/tokens.js';
 import { acceptorVerdict } from './evidence.js';
-import type { SuiteFindings, SuiteOptions } from './findings.js';
-import { BALLOTS_TO_LOSE_VALUE, RISING_BALLOT_TESTS } from './findings.js';
+import {
+  type SuiteFindings,
+  type SuiteOptions,
+  BALLOTS_TO_LOSE_VALUE,
+  RISING_BALLOT_TESTS,
+} from './findings.js';
+import { buildLostVoteCounterexample } from './lost-vote.js';
 
 /**
  * Retests the acceptor with more ballots, and returns the new findings if they are worse than

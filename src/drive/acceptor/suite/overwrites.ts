@@ -2,6 +2,7 @@
  * The sequences in which an acceptor replaces a stored record and reads it back. The conformance
  * suite restarts each state only after the shortest way to it, on which no vote replaces another.
  */
+
 import type { Ballot, Value } from '../../../../model/types.js';
 import type { Alphabet, InputWord } from '../alphabet.js';
 

@@ -1,6 +1,6 @@
 /** Parses an input sequence written in the notation that reports use. */
+
 import type { BallotToken } from '../../../trace/wire/wire.js';
-import type { Input } from '../alphabet.js';
 import {
   compareBallotTokens,
   parseBallotToken,
@@ -9,6 +9,7 @@ import {
   formatBallotToken,
 } from '../../adapter/module/token-text.js';
 import type { TokenNaming } from '../../adapter/module/tokens.js';
+import type { Input } from '../alphabet.js';
 
 /**
  * A parsed input sequence, together with the concrete ballots and values that its ballot and value

@@ -2,20 +2,19 @@
  * Computes the size and coverage of the acceptor suite for the reference acceptor, without running
  * an implementation. The output format is `paxcheck-suite` version 1.
  */
+
 import { referenceAcceptor } from '../../../../model/acceptor.js';
 import { permutationsOf } from '../../../../model/util/lists.js';
 import { count, plural } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
-import type { ProposalCode, InputWord } from '../alphabet.js';
-import { Alphabet, NO_PROPOSALS } from '../alphabet.js';
-import { generateCompleteSuite } from '../learn/complete-suite.js';
-import { canonicalizeWord } from '../value-symmetry.js';
-import { findExercisedRules } from '../exercised-rules.js';
-import type { Hypothesis } from '../learn/hypothesis.js';
-import { runMachine } from '../learn/hypothesis.js';
+import { type ProposalCode, type InputWord, Alphabet, NO_PROPOSALS } from '../alphabet.js';
 import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../check-answer.js';
-import { enumerateSequences } from '../sequences.js';
+import { findExercisedRules } from '../exercised-rules.js';
+import { generateCompleteSuite } from '../learn/complete-suite.js';
+import { type Hypothesis, runMachine } from '../learn/hypothesis.js';
 import { computeMinimalMachine } from '../learn/minimal-machine.js';
+import { enumerateSequences } from '../sequences.js';
+import { canonicalizeWord } from '../value-symmetry.js';
 
 export interface PlanOptions {
   readonly ballots: number;

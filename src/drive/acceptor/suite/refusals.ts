@@ -1,4 +1,5 @@
 /** An acceptor may refuse an unusual input with an error, but only before it has taken it. */
+
 import type { Ballot, Value } from '../../../../model/types.js';
 import { DriverError } from '../../adapter/error.js';
 import type { AcceptorSubject } from '../acceptor.js';

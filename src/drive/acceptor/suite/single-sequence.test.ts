@@ -1,13 +1,12 @@
-import fc from 'fast-check';
 import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { overwritingRoles } from '../../../../conformance/subjects/overwriting.js';
 import type { NodeModule } from '../../adapter/module/module.js';
-import { createModuleTarget, driveInputs, loadModule } from '../../drive.js';
-import type { NamedInputs } from './parse-inputs.js';
-import { parseInputs } from './parse-inputs.js';
 import { TokenCodec } from '../../adapter/module/tokens.js';
+import { createModuleTarget, driveInputs, loadModule } from '../../drive.js';
 import { formatAcceptorInput } from '../format.js';
+import { type NamedInputs, parseInputs } from './parse-inputs.js';
 
 const arbitraryCounter = fc.bigInt({ min: 1n, max: 1n << 64n });
 const arbitraryBallots = {

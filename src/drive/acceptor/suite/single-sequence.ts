@@ -2,36 +2,33 @@
  * Reruns one input sequence on an acceptor. The sequence uses the notation of reports: `prepare(2);
  * accept(1, x); crash and restart`.
  */
+
 import { addReply } from '../../../../model/history.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { Value } from '../../../../model/types.js';
+import { formatDetail, formatHeadline } from '../../../report/text/drive-layout.js';
+import { explainFormula } from '../../../report/text/formula.js';
+import { toReportLine } from '../../../report/text/terminal.js';
 import { DriverError } from '../../adapter/error.js';
 import { counterOf, incrementCounter } from '../../adapter/module/token-text.js';
-import type { BallotKind, TokenNaming } from '../../adapter/module/tokens.js';
-import { pairBallotAt } from '../../adapter/module/tokens.js';
-import type { Input } from '../alphabet.js';
-import { Alphabet, isFastBallotAccept } from '../alphabet.js';
-import type { NamedInputs } from './parse-inputs.js';
-import type { AcceptorViolation } from '../check-answer.js';
+import { type BallotKind, type TokenNaming, pairBallotAt } from '../../adapter/module/tokens.js';
+import type { Capability } from '../../terms.js';
+import { type Impact, verdictRowFor } from '../../verdict.js';
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
+import { type Input, Alphabet, isFastBallotAccept } from '../alphabet.js';
 import {
+  type AcceptorViolation,
   INITIAL_ACCEPTOR_CONTEXT,
   findReplyViolations,
   checkAnswer,
   recordInput,
   checkDecisionIsChosen,
 } from '../check-answer.js';
-import { isSafetyRule } from '../review.js';
-import type { AcceptorHistory, CheckingBounds } from '../slot-projection.js';
-import { projectOntoSlots } from '../slot-projection.js';
-import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 import { formatAcceptorStep } from '../format.js';
-import { formatDetail, formatHeadline } from '../../../report/text/drive-layout.js';
-import { explainFormula } from '../../../report/text/formula.js';
-import { toReportLine } from '../../../report/text/terminal.js';
-import type { Impact } from '../../verdict.js';
-import { verdictRowFor } from '../../verdict.js';
 import { ruleSentence } from '../report/report-text.js';
-import type { Capability } from '../../terms.js';
+import { isSafetyRule } from '../review.js';
+import { type AcceptorHistory, type CheckingBounds, projectOntoSlots } from '../slot-projection.js';
+import type { NamedInputs } from './parse-inputs.js';
 
 /** The outcome of one input. */
 export interface CaseStep {

@@ -3,8 +3,7 @@ import type { AcceptorMachine } from '../../../../model/acceptor.js';
 import { logAcceptor, trimmingAcceptor } from '../../../../model/log.js';
 import { LOG_MUTANTS } from '../../../../model/mutants/log-mutants.js';
 import type { DriveReply } from '../../../trace/wire/wire.js';
-import type { AcceptorModule } from '../../drive.js';
-import { driveModule } from '../../drive.js';
+import { type AcceptorModule, driveModule } from '../../drive.js';
 
 const VALUE_NAMES = ['x', 'y', 'z', 'banana', 'fig'];
 /**

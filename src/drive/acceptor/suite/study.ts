@@ -3,29 +3,26 @@
  * state machine. It then tests that machine against the acceptor with a conformance suite
  * (W-method) and random walks.
  */
-import { Alphabet } from '../alphabet.js';
-import type { InputWord } from '../alphabet.js';
+
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
+import { Alphabet, type InputWord } from '../alphabet.js';
 import { copiesNeeded } from '../immediate-answers.js';
-import type { CompleteSuite } from '../learn/complete-suite.js';
-import { generateCompleteSuite } from '../learn/complete-suite.js';
+import { type CompleteSuite, generateCompleteSuite } from '../learn/complete-suite.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
 import { agreesWithObservation, learnMachine } from '../learn/learn.js';
-import type { MachineCheck } from '../learn/machine-check.js';
-import { checkMachine } from '../learn/machine-check.js';
-import { Observations, isSameAnswer, answerKey } from '../observations.js';
-import { restartProbes } from '../restart-plan.js';
-import type { Review } from '../review.js';
-import { hasSafetyViolation, reviewObservations } from '../review.js';
-import { SequenceRunner } from '../runner.js';
-import { restartSequences, enumerateSequences } from '../sequences.js';
-import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
-import type { WalkResult } from '../learn/random-walks.js';
+import { type MachineCheck, checkMachine } from '../learn/machine-check.js';
 import {
+  type WalkResult,
   findMalformedAnswer,
   findWalkMismatch,
   runWalks,
   generateWalks,
 } from '../learn/random-walks.js';
+import { Observations, isSameAnswer, answerKey } from '../observations.js';
+import { restartProbes } from '../restart-plan.js';
+import { type Review, hasSafetyViolation, reviewObservations } from '../review.js';
+import { SequenceRunner } from '../runner.js';
+import { restartSequences, enumerateSequences } from '../sequences.js';
 
 export interface StudyOptions {
   readonly ballots: number;

@@ -1,13 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
-import type { AcceptorReport, DriveOptions } from '../../drive.js';
-import { describeReport, driveModule } from '../../drive.js';
-import type { AcceptorModule, LocalAcceptor } from '../../adapter/module/module.js';
-import type { DriveVote } from '../../../trace/wire/wire.js';
-import { mutantModule } from '../../../../conformance/subjects/mutant.js';
 import { groupCommit } from '../../../../conformance/subjects/group-commit.js';
 import { ACCEPTOR_VARIANTS } from '../../../../conformance/subjects/legitimate.js';
+import { mutantModule } from '../../../../conformance/subjects/mutant.js';
 import * as seed from '../../../../conformance/subjects/seed.js';
+import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
+import type { DriveVote } from '../../../trace/wire/wire.js';
+import type { AcceptorModule, LocalAcceptor } from '../../adapter/module/module.js';
+import {
+  type AcceptorReport,
+  type DriveOptions,
+  describeReport,
+  driveModule,
+} from '../../drive.js';
 
 const drive = (id: string, options: DriveOptions = {}): Promise<AcceptorReport> =>
   driveModule(mutantModule(id), id, { length: 3, ...options });

@@ -8,13 +8,23 @@
  * (acceptor-report.ts), and report-text.ts formats it.
  * plan.ts computes the suite's size without an implementation.
  */
-import type { AcceptorReport } from '../report/acceptor-report.js';
-import { casesIn, composeAcceptorReport, withLaterViolations } from '../report/compose-report.js';
-import { acceptorEvidence, acceptorVerdict } from './evidence.js';
-import type { ViolationCase, ObservedSequence } from '../case.js';
-import { reproduceUnwrappedCase, reproduceCase } from '../case.js';
-import type { ImpactSearchOptions, ImpactSearchResult } from '../impact.js';
+
+import { VERDICTS } from '../../../../model/rules/rules.js';
+import { plural } from '../../../base/base.js';
+import { DriverError } from '../../adapter/error.js';
+import { defaultNaming } from '../../adapter/module/tokens.js';
+import { requireRole } from '../../adapter/roles.js';
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 import {
+  type ViolationCase,
+  type ObservedSequence,
+  reproduceUnwrappedCase,
+  reproduceCase,
+} from '../case.js';
+import { withRepeatedMessages, copiesNeeded, withImmediatePersist } from '../immediate-answers.js';
+import {
+  type ImpactSearchOptions,
+  type ImpactSearchResult,
   mixWithReferenceAcceptors,
   findSafetyViolation,
   exploreCluster,
@@ -23,28 +33,21 @@ import {
   createReplayMachine,
   nonReferenceIndexes,
 } from '../impact.js';
-import { VERDICTS } from '../../../../model/rules/rules.js';
-import { plural } from '../../../base/base.js';
-import { DriverError } from '../../adapter/error.js';
-import { requireRole } from '../../adapter/roles.js';
-import { withRepeatedMessages, copiesNeeded, withImmediatePersist } from '../immediate-answers.js';
-import { findViolatingPrefix, runWalks, generateWalks } from '../learn/random-walks.js';
 import { acceptsLaterBallots } from '../later-ballots.js';
-import { toModelAcceptor } from '../learn/machine.js';
-import { replayRun } from '../replay.js';
-import type { ViolatingSequence } from '../review.js';
-import { isSafetyRule, reviewObservations } from '../review.js';
-import type { SuiteFindings, SuiteOptions } from './findings.js';
-import { SUITE_DEFAULTS } from './findings.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
+import { toModelAcceptor } from '../learn/machine.js';
+import { findViolatingPrefix, runWalks, generateWalks } from '../learn/random-walks.js';
+import { replayRun } from '../replay.js';
+import type { AcceptorReport } from '../report/acceptor-report.js';
+import { casesIn, composeAcceptorReport, withLaterViolations } from '../report/compose-report.js';
+import { type ViolatingSequence, isSafetyRule, reviewObservations } from '../review.js';
+import { acceptorEvidence, acceptorVerdict } from './evidence.js';
+import { type SuiteFindings, type SuiteOptions, SUITE_DEFAULTS } from './findings.js';
 import { LaterViolations } from './later-violations.js';
 import { runLongLogs } from './long-logs.js';
 import { withManyBallots } from './many-ballots.js';
 import { retestWithOtherTokens } from './retest-tokens.js';
-import { defaultNaming } from '../../adapter/module/tokens.js';
-import type { AcceptorStudy } from './study.js';
-import { OBSERVATIONS_ONLY, TOO_MANY_STATES, studyAcceptor } from './study.js';
-import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
+import { type AcceptorStudy, OBSERVATIONS_ONLY, TOO_MANY_STATES, studyAcceptor } from './study.js';
 
 export interface AcceptorListener {
   /** Receives the report so far, if it has a violation and more tests follow. */

@@ -1,6 +1,6 @@
 /** Reads what a user's module declares beside its factories. A mistake is refused, never dropped. */
-import type { ExportHolder } from '../../../base/module-exports.js';
-import { readExport } from '../../../base/module-exports.js';
+
+import { type ExportHolder, readExport } from '../../../base/module-exports.js';
 import { hasFields, isObject, omitUndefined } from '../../../base/objects.js';
 import { findClosestWord } from '../../../trace/parse/spelling.js';
 import type { DriveCaps } from '../../../trace/wire/wire.js';

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import type { NodeRequest } from '../connection.js';
-import type { Effects, LocalNodeInit, NodeModule } from './node.js';
-import { LocalClusterConnection } from './node.js';
+import {
+  type Effects,
+  type LocalNodeInit,
+  type NodeModule,
+  LocalClusterConnection,
+} from './node.js';
 
 const DELIVERY: NodeRequest = { command: 'deliver', from: 'n1', message: { list: [1] } };
 

@@ -3,6 +3,7 @@
  * It accepts only the usual shape. Anything else goes through the schema, which words the errors.
  * effects.test.ts checks that the two agree.
  */
+
 import type { NodeEvent, NodeOutAnswer, NodeTimer, SentMessage } from '../../../trace/wire/wire.js';
 import { copyJson } from '../json.js';
 

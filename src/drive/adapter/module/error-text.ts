@@ -1,11 +1,11 @@
 /** Words errors in terms of a module's exports and methods. Its author never sees the protocol. */
+
 import { inspect } from 'node:util';
 import { isObject } from '../../../base/objects.js';
 import { truncateText } from '../../../base/truncate-text.js';
 import type { DriveCommand, InitCommand } from '../../../trace/wire/wire.js';
 import { DriverError } from '../error.js';
-import type { AnsweringRole } from '../validate.js';
-import { findAnswerProblem } from '../validate.js';
+import { type AnsweringRole, findAnswerProblem } from '../validate.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Role = InitCommand['role'];

@@ -1,11 +1,10 @@
 /** Turns a user's exports into the module that the suites drive, and checks what it creates. */
-import type { ExportHolder } from '../../../base/module-exports.js';
-import { isClass, listExportHolders } from '../../../base/module-exports.js';
+
+import { type ExportHolder, isClass, listExportHolders } from '../../../base/module-exports.js';
 import { isObject } from '../../../base/objects.js';
 import { findClosestWord } from '../../../trace/parse/spelling.js';
 import type { DriveCaps } from '../../../trace/wire/wire.js';
-import type { FactoryName } from '../../terms.js';
-import { ROLES } from '../../terms.js';
+import { type FactoryName, ROLES } from '../../terms.js';
 import { readDeclarations, readSingleExport, refuseLooseCapability } from './declarations.js';
 import { moduleError, showValue } from './error-text.js';
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeModule } from '../../drive.js';
-import { driveModule, driveRoleModule } from '../../drive.js';
+import { type NodeModule, driveModule, driveRoleModule } from '../../drive.js';
 
 interface MutableMessage {
   kind: string;

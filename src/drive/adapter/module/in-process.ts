@@ -2,6 +2,7 @@
  * The code shared by the modules of all roles that run in this process. A module cannot be killed, nor
  * stopped in an endless loop.
  */
+
 import { unlessStuck } from '../../../base/stuck.js';
 import type {
   DriveAnswer,
@@ -10,8 +11,13 @@ import type {
   InitCommand,
   ProposeCommand,
 } from '../../../trace/wire/wire.js';
-import type { CommandBody, Connection, TranscriptRecorder } from '../connection.js';
-import { inferAnsweringRole, validateAnswer } from '../connection.js';
+import {
+  type CommandBody,
+  type Connection,
+  type TranscriptRecorder,
+  inferAnsweringRole,
+  validateAnswer,
+} from '../connection.js';
 import { DriverError } from '../error.js';
 import { copyJson } from '../json.js';
 import type { AnsweringRole } from '../validate.js';

@@ -2,9 +2,9 @@
  * Wraps a model acceptor, correct or mutated, as a module, so that `drive` can be tested on known
  * bugs.
  */
+
 import type { AcceptorMachine } from '../../../../model/acceptor.js';
-import type { Ballot, Value } from '../../../../model/types.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
+import { type Ballot, type Value, PLAIN_NAMES } from '../../../../model/types.js';
 import type {
   BallotToken,
   DriveReply,
@@ -12,8 +12,7 @@ import type {
   PromisedBallot,
 } from '../../../trace/wire/wire.js';
 import type { AcceptorModule, LocalAcceptor, Released } from './module.js';
-import { BALLOT_OWNERS, TokenCodec } from './tokens.js';
-import type { BallotKind } from './tokens.js';
+import { BALLOT_OWNERS, TokenCodec, type BallotKind } from './tokens.js';
 
 /** Stores a model acceptor's state across restarts. */
 export interface StateStore {

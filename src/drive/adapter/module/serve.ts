@@ -2,15 +2,14 @@
  * Turns a module into an adapter that reads commands from stdin and writes answers to stdout, until
  * `stop` or the end of input.
  */
+
 import { realpathSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { DriveCommand } from '../../../trace/wire/wire.js';
 import type { Responder } from './in-process.js';
-import type { AcceptorModule } from './module.js';
-import { ModuleResponder } from './module.js';
-import type { NodeModule } from './node.js';
-import { NodeResponder } from './node.js';
+import { type AcceptorModule, ModuleResponder } from './module.js';
+import { type NodeModule, NodeResponder } from './node.js';
 
 /** Serves an acceptor module. Resolves after `stop` or the end of input. */
 export const serve = (module: AcceptorModule, name: string): Promise<void> =>

@@ -1,4 +1,5 @@
 /** Picks the settings of an in-process node, as spec/driver-protocol.md prescribes. */
+
 import { isSameJson } from '../../../base/objects.js';
 import type { InitSettings, NodeSetting } from '../../../trace/wire/wire.js';
 import { copyJson } from '../json.js';

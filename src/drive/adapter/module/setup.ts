@@ -1,13 +1,11 @@
 /** Sets up the data folders and transcript recording that every kind of `drive` run needs. */
+
 import { stringifyExactJson } from '../../../base/exact-json.js';
 import type { Connection, TranscriptRecorder } from '../connection.js';
-import type { DriverOptions } from '../driver.js';
-import { AdapterProcess } from '../driver.js';
+import { type DriverOptions, AdapterProcess } from '../driver.js';
 import { DriverError } from '../error.js';
-import type { NodeModule } from './module.js';
-import { LocalConnection } from './module.js';
-import type { Disks } from '../temp-folder.js';
-import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
+import { type Disks, createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
+import { type NodeModule, LocalConnection } from './module.js';
 
 export const createDisksFor = ({
   capabilities,

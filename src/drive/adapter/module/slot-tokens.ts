@@ -3,6 +3,7 @@
  * the wire a vote has a slot number; in the model, the value's index encodes the slot
  * (model/slots.ts).
  */
+
 import { slotOf, valuesInSlot } from '../../../../model/slots.js';
 import type {
   Names,
@@ -19,8 +20,13 @@ import type {
   DriveRequest,
   DriveVote,
 } from '../../../trace/wire/wire.js';
-import type { BallotKind, BallotMention, ReportedState, TokenNaming } from './tokens.js';
-import { TokenCodec } from './tokens.js';
+import {
+  type BallotKind,
+  type BallotMention,
+  type ReportedState,
+  type TokenNaming,
+  TokenCodec,
+} from './tokens.js';
 
 /** A vote in a wire message. The slot may be omitted if only one slot is tested. */
 type SlotVote = Pick<DriveVote, 'slot' | 'ballot' | 'value'>;

@@ -5,8 +5,8 @@ import { tempVariableName } from '../../../base/shell.js';
 import { TempFolderError } from '../../../base/temp-error.js';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { DriverError } from '../error.js';
-import { withDisks } from './setup.js';
 import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
+import { withDisks } from './setup.js';
 
 type FillDisk = (disk: string, outsideFolder: string) => void;
 

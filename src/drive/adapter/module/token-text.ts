@@ -1,4 +1,5 @@
 /** Formats wire ballots and values for reports, and parses them back for `--inputs`. */
+
 import type { BallotToken } from '../../../trace/wire/wire.js';
 
 /**

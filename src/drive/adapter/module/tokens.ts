@@ -2,14 +2,17 @@
  * Converts ballots and values between the model, where they are small integers, and their form in
  * wire messages, which is called a token.
  */
-import type {
-  Ballot,
-  NackMessage,
-  Names,
-  Reply,
-  Request,
-  Value,
-  Vote,
+
+import {
+  type Ballot,
+  type NackMessage,
+  type Names,
+  type Reply,
+  type Request,
+  type Value,
+  type Vote,
+  NO_BALLOT,
+  PLAIN_NAMES,
 } from '../../../../model/types.js';
 import type {
   BallotToken,
@@ -18,7 +21,6 @@ import type {
   DriveRequest,
   PromisedBallot,
 } from '../../../trace/wire/wire.js';
-import { NO_BALLOT, PLAIN_NAMES } from '../../../../model/types.js';
 import {
   compareBallotTokens,
   ownerPosition,

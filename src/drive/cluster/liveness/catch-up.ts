@@ -1,4 +1,5 @@
 /** Every reachable replica of a log gets as far as the others. */
+
 import { ReplicaPositions } from '../replica-positions.js';
 import type { LivenessProperty } from './property.js';
 

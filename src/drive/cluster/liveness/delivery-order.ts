@@ -2,6 +2,7 @@
  * Chooses the next message of a liveness phase. Proposers that retry without a timer can duel
  * forever under a fixed order, which no real network keeps up. Each link stays in order.
  */
+
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster, InFlightMessage } from '../cluster.js';
 

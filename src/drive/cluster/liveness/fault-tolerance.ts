@@ -1,7 +1,8 @@
 /** A new request completes while a minority is unreachable. */
+
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 import { PROGRESS } from './progress.js';
 import type { LivenessProperty } from './property.js';
-import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 export const FAULT_TOLERANCE: LivenessProperty = {
   ...PROGRESS,

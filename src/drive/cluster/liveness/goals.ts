@@ -1,4 +1,5 @@
 /** Follows the properties of one liveness phase, which must hold one after another. */
+
 import type { LivenessCheck } from '../../../schedule/schedule.js';
 import type { DrivenCluster } from '../cluster.js';
 import { LIVENESS_PROPERTIES } from './properties.js';

@@ -3,6 +3,7 @@
  * before a correct node's back-off ends. But a skip also passes over heartbeats, which can depose a
  * stuck leader and so hide a stall. While there are heartbeats, it is therefore the last resort.
  */
+
 import type { PendingTimer } from '../timers.js';
 
 /** Heartbeats have stopped if there was none in this many steps. */

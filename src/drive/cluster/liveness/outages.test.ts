@@ -4,6 +4,8 @@ import { driveProfileOf } from '../../adapter/profiles.js';
 import type { DrivenCluster } from '../cluster.js';
 import { Layout } from '../layout.js';
 import { Membership } from '../membership.js';
+import { OwnValues } from '../own-values.js';
+import type { TraceRecorder } from '../trace-recorder.js';
 import {
   actionsBeforeOutage,
   findLeader,
@@ -11,8 +13,6 @@ import {
   listOutages,
   stallCounts,
 } from './outages.js';
-import { OwnValues } from '../own-values.js';
-import type { TraceRecorder } from '../trace-recorder.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent, NodeTimer } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { StuckNode } from './phase.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
 
 /** Runs the actions and then a liveness phase that starts at n1. */
 async function stuckAfter(

@@ -1,4 +1,5 @@
 /** A new request completes once all faults have ended. */
+
 import type { LivenessProperty } from './property.js';
 
 export const PROGRESS: LivenessProperty = {

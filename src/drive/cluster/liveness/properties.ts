@@ -1,4 +1,5 @@
 /** The properties that a liveness phase checks. */
+
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import type { LivenessCheck, NodeAction } from '../../../schedule/schedule.js';
 import type { Laggard } from '../replica-positions.js';

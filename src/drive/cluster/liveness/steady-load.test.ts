@@ -1,13 +1,13 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type { LivenessCheck } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import type { LivenessCheck } from '../../../schedule/schedule.js';
+import { DrivenCluster } from '../cluster.js';
 import { ClusterHarness } from '../harness.js';
 import { coverageLines } from '../report/coverage-text.js';
 import { driveClusterModule } from '../search/drive.js';
 import { StuckSuspects } from '../search/stuck-suspects.js';
-import { DrivenCluster } from '../cluster.js';
 
 interface Design {
   readonly timeoutTicks?: number;

@@ -3,6 +3,7 @@
  * restarts. Correct proposers may duel under load, so it ends once one survivor reaches another,
  * and the work that it causes must not use up the steps of the phase.
  */
+
 import type { DrivenCluster, InFlightMessage } from '../cluster.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
 

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PendingTimer } from '../timers.js';
 import { findDeferredWork } from './deferred-work.js';
-import type { HealthyRun } from './observations.js';
-import { Observations } from './observations.js';
+import { type HealthyRun, Observations } from './observations.js';
 import type { WatchedStep } from './watched-run.js';
 
 const SILENT = { node: 'n1', atMs: 0, sent: [], timers: [], sentShapes: [], eventKinds: [] };

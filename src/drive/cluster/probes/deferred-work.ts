@@ -1,7 +1,8 @@
 /** Finds the timers that do deferred work: those for which a request waits although nothing has failed. */
-import type { Observations } from './observations.js';
+
 import type { TimerKind } from '../timer-kinds.js';
 import type { TimerRole } from '../timer-roles.js';
+import type { Observations } from './observations.js';
 import type { WatchedStep } from './watched-run.js';
 
 /** No request waits for a follower to report these, but a violation does. */

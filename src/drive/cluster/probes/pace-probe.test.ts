@@ -5,8 +5,7 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
-import type { RunKind } from '../simulation/run-id.js';
-import { numberRun } from '../simulation/run-id.js';
+import { type RunKind, numberRun } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
 import { learnTraits } from './probes.js';
 

@@ -1,11 +1,9 @@
 /** Finds the timers that start campaigns and heartbeats. The other periodic ones are housekeeping. */
+
+import { type TimerKind, findKind } from '../timer-kinds.js';
+import { type TimerRole, type TimerRoles, UNWATCHED } from '../timer-roles.js';
 import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
-import type { Observations } from './observations.js';
-import { reportsCampaign } from './observations.js';
-import type { TimerKind } from '../timer-kinds.js';
-import { findKind } from '../timer-kinds.js';
-import type { TimerRole, TimerRoles } from '../timer-roles.js';
-import { UNWATCHED } from '../timer-roles.js';
+import { type Observations, reportsCampaign } from './observations.js';
 import type { WatchedStep } from './watched-run.js';
 
 /** Timeouts are random and back off, so one may take this many times the ticks that were seen. */

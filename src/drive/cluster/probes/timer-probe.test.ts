@@ -13,9 +13,9 @@ import {
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
+import { findKind, listKinds } from '../timer-kinds.js';
 import type { PendingTimer } from '../timers.js';
 import { watchTimers } from './timer-probe.js';
-import { findKind, listKinds } from '../timer-kinds.js';
 
 const watch = async (module: NodeModule) => watchTimers(await createThreeNodeHarness(module));
 const timerOf = (timer: string, afterMs: number) =>

@@ -1,6 +1,8 @@
 /** Sees in a run without faults whether the nodes' events show their clients' values, and where. */
-import type { CommandPath, EntryFields } from '../../../check/clients/verbatim.js';
+
 import {
+  type CommandPath,
+  type EntryFields,
   VerbatimCommands,
   isDecisionKind,
   isReplyWithSlot,
@@ -9,9 +11,9 @@ import {
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, NodeTraits } from '../harness.js';
 import { clientValueAt } from '../options.js';
+import type { TimerRoles } from '../timer-roles.js';
 import { serve } from './timer-probe.js';
 import { WatchedRun } from './watched-run.js';
-import type { TimerRoles } from '../timer-roles.js';
 
 type ValueTraits = Pick<NodeTraits, 'verbatim' | 'hidesValues'>;
 

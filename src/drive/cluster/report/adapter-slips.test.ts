@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
-import { sampleOf } from '../../../testing/sample.js';
-import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { BallotToken, NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
+import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
 

@@ -1,9 +1,10 @@
 /** Looks for slips of the adapter in a failed run, whose messages can rule some of them out. */
-import { Terms } from '../../terms.js';
+
 import { withHeaderDefaults } from '../../../check/checker.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import { withSlips } from '../../../check/slips/slips.js';
 import { keepsWrites } from '../../../schedule/schedule.js';
+import { Terms } from '../../terms.js';
 import type { DrivenCluster } from '../cluster.js';
 import { stepsOf } from '../steps.js';
 

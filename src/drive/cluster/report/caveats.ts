@@ -1,9 +1,10 @@
 /** What limits a pass enough to stand in its headline. */
+
 import { count } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
+import { Terms } from '../../terms.js';
 import type { ClusterHarness } from '../harness.js';
 import { declaredVerbatimOf } from '../trace-recorder.js';
-import { Terms } from '../../terms.js';
 
 interface Caveat {
   readonly headline: string;

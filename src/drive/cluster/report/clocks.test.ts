@@ -1,11 +1,12 @@
 /** Tests what reports, saved schedules and replays say about clocks. */
+
 import { describe, expect, test } from 'vitest';
+import { describeSteps } from '../../../report/schedule/schedule-text.js';
 import {
   readRecordedSchedule,
   readSchedule,
   serializeSchedule,
 } from '../../../schedule/schedule-file.js';
-import { describeSteps } from '../../../report/schedule/schedule-text.js';
 import type { NodeAction, Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';

@@ -1,4 +1,5 @@
 /** Formats what the runs of a cluster search reached. */
+
 import { count, plural } from '../../../base/base.js';
 import type { CommandCoverage } from '../commands.js';
 import type { ClusterCoverage } from '../coverage.js';

@@ -1,40 +1,41 @@
 /** One failure in the JSON report of the cluster suite. */
+
 import { commandsAreIntact } from '../../../../model/rules/entry-contents.js';
 import { FAILURE_KINDS } from '../../../../model/rules/finding-kinds.js';
-import type { Severity, Verdict } from '../../../../model/rules/rules.js';
-import { VERDICTS } from '../../../../model/rules/rules.js';
+import { type Severity, type Verdict, VERDICTS } from '../../../../model/rules/rules.js';
 import type { CheckResult } from '../../../check/pipeline.js';
-import type { Finding } from '../../../check/rules/finding.js';
-import { firstOfEachRule } from '../../../check/rules/finding.js';
+import { type Finding, firstOfEachRule } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
 import type { ResultWithAudience } from '../../../report/check/remedies.js';
 import { findObservedFailure } from '../../../report/check/safety-failure.js';
 import { findOtherViolatedRules, summarizeTrace } from '../../../report/check/summary.js';
+import {
+  type NodeAction,
+  type RunClocks,
+  type RunSetup,
+  actingNode,
+} from '../../../schedule/schedule.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { Terms } from '../../terms.js';
 import { decideVerdict } from '../../verdict.js';
 import type { ClusterHarness } from '../harness.js';
-import { Terms } from '../../terms.js';
-import { isOutcomeKind } from '../outcomes.js';
 import {
   ASSERTION,
   assertionMessageOf,
   failedCommandOf,
   failureOutputOf,
 } from '../node-failure.js';
-import type { NodeAction, RunClocks, RunSetup } from '../../../schedule/schedule.js';
-import { actingNode } from '../../../schedule/schedule.js';
+import { isOutcomeKind } from '../outcomes.js';
+import type { Laggard } from '../replica-positions.js';
 import { originOf, triggerOf } from '../search/distinct-failures.js';
-import type { ReportedFailure } from '../search/failures.js';
-import { findingFor } from '../search/failures.js';
+import { type ReportedFailure, findingFor } from '../search/failures.js';
 import { findHarm } from '../search/harm.js';
 import type { Shrinking } from '../shrink/shrink.js';
-import type { Laggard } from '../replica-positions.js';
+import { type RunSteps, stepsOf } from '../steps.js';
 import { withAdapterSlips } from './adapter-slips.js';
-import { adviseUndeclaredRoles } from './undeclared-roles.js';
 import { describeLag } from './lag.js';
-import type { RunSteps } from '../steps.js';
-import { stepsOf } from '../steps.js';
+import { adviseUndeclaredRoles } from './undeclared-roles.js';
 
 /** Whether the nodes' own decisions or answers show that a finding is unsafe. */
 type Harm =

@@ -1,4 +1,5 @@
 /** Why a cluster test cannot pass whatever it has found, each reason with its remedy. */
+
 import { plural } from '../../../base/base.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { listEventGaps } from '../event-advice.js';

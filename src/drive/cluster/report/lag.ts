@@ -1,4 +1,5 @@
 /** Describes a replica that does not catch up. */
+
 import { count } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NodeAction } from '../../../schedule/schedule.js';

@@ -1,4 +1,5 @@
 /** What a report says about leases. */
+
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { ClusterFinding } from './finding.js';

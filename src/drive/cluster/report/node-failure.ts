@@ -1,6 +1,7 @@
 /** The error with which a cluster test ends if a node or its adapter fails. */
-import { DriverError } from '../../adapter/error.js';
+
 import type { Schedule } from '../../../schedule/schedule.js';
+import { DriverError } from '../../adapter/error.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { ClusterReport } from './report.js';
 

@@ -1,6 +1,6 @@
 /** Turns a finding into a schedule file that explains itself without the adapter. */
-import type { Schedule } from '../../../schedule/schedule.js';
-import { setupOf } from '../../../schedule/schedule.js';
+
+import { type Schedule, setupOf } from '../../../schedule/schedule.js';
 import {
   describeHarm,
   describeScheduleFailure,

@@ -1,4 +1,5 @@
 /** What a search or a replay hands to the report. */
+
 import type { Schedule } from '../../../schedule/schedule.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { Excuse } from '../liveness/ending.js';

@@ -1,4 +1,5 @@
 /** Advises failing nodes that seem to have separate roles. A bug may look the same, so the verdict stays. */
+
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import type { ClusterHarness } from '../harness.js';
 import { adviseNodeRoles } from '../node-roles.js';

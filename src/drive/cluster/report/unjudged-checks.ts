@@ -1,4 +1,5 @@
 /** Names the liveness checks that showed neither a recovery nor a failure. */
+
 import type { ClusterCoverage } from '../coverage.js';
 import type { Excuse, PhaseEnding, UnjudgedReason } from '../liveness/ending.js';
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
-import type { ClusterCoverage } from '../coverage.js';
-import { NO_COVERAGE, mergeCoverage } from '../coverage.js';
+import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from '../coverage.js';
 import { driveClusterModule } from '../search/drive.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { describeClusterReport } from './report-text.js';

@@ -2,8 +2,9 @@
  * Finds out whether a saved value identifies its choice. Nodes report only the choice that they
  * took, so the others are drawn one by one, which needs nothing new from a project's copied host.
  */
-import type { NodeAction, RunSetup } from '../../../schedule/schedule.js';
+
 import { formatSetting } from '../../../report/schedule/setting-text.js';
+import type { NodeAction, RunSetup } from '../../../schedule/schedule.js';
 import type { NodeSetting } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';
 import { drawOf } from '../../adapter/module/setting-chooser.js';

@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeModule } from '../../adapter/module/node.js';
-import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { nodeIds } from '../../../schedule/schedule.js';
+import { type NodeModule, LocalClusterConnection } from '../../adapter/module/node.js';
 import { createDisksFor } from '../../adapter/module/setup.js';
 import { openHosts } from '../hosts.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { nodeIds } from '../../../schedule/schedule.js';
 import { describeProgress, startBudget } from './budget.js';
 import type { DriveClusterOptions } from './drive.js';
 import { runClusterSuite } from './search.js';

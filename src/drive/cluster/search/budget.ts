@@ -1,7 +1,7 @@
 /** How much work a pass of the cluster suite needs, and how much time the suite may take. */
+
 import { count, plural } from '../../../base/base.js';
-import type { ClusterOptions } from '../options.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
 
 /** The work of one round. Rounds are counted in runs, so every machine finds the same failure. */
 export const ROUND = { schedules: 20, runs: 100 };

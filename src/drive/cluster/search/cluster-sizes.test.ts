@@ -6,8 +6,7 @@ import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import { numberRun } from '../simulation/run-id.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const SMALL_BUDGET = { schedules: 2, runs: 0, shrinkRuns: 0, actions: 40, quietSteps: 0 };
 

@@ -2,9 +2,9 @@
  * Continues a run that violated a rule. The model checker assumes that the nodes are correct from
  * then on, but the real nodes still have their bug, and whatever state it has corrupted.
  */
+
 import type { DrivenCluster } from '../cluster.js';
-import type { ClusterRun } from '../harness.js';
-import { ClusterHarness, runOf } from '../harness.js';
+import { type ClusterRun, ClusterHarness, runOf } from '../harness.js';
 import { runLivenessPhase } from '../liveness/phase.js';
 import type { SimulationBounds } from '../options.js';
 import { workOf } from '../shrink/budget.js';

@@ -3,8 +3,7 @@ import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file
 import type { Schedule } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'node', { nodes: 2, schedules: 5, runs: 20, ...options });

@@ -1,8 +1,9 @@
 /** Detects nondeterministic nodes by running a schedule again and comparing their answers. */
+
 import { restoreExactNumbers } from '../../../base/exact-json.js';
+import { isSameJson } from '../../../base/objects.js';
 import { truncateText } from '../../../base/truncate-text.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
-import { isSameJson } from '../../../base/objects.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { assertionMessageOf } from '../node-failure.js';
 import { withSortedOutput } from '../output-order.js';

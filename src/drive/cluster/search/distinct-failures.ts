@@ -1,11 +1,11 @@
 /** Tells failures apart, so that a search that continues after one reports each only once. */
-import type { ClusterRun } from '../harness.js';
-import { ASSERTION, signatureOf } from '../node-failure.js';
+
 import { kindOfAction } from '../../../schedule/actions.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
+import type { ClusterRun } from '../harness.js';
+import { ASSERTION, signatureOf } from '../node-failure.js';
 import { kindOf } from '../shrink/message-format.js';
-import type { Failure } from './failures.js';
-import { classifyFailure, findingFor } from './failures.js';
+import { type Failure, classifyFailure, findingFor } from './failures.js';
 
 /** Returns the run with the steps of its liveness phase spelled out, so that it can be cut among them. */
 const withoutStall = (run: ClusterRun): ClusterRun =>

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
 import {
   reportingOnlyDecisions,
   withDistortedMessages,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from './drive.js';

@@ -1,15 +1,19 @@
 /** Classifies failing cluster runs, and says when a shorter run has the same failure. */
+
 import type { ImpactSearchLimits } from '../../../check/diagnosis/impact-search.js';
+import { type Finding, isSafetyFinding } from '../../../check/rules/finding.js';
 import type { CheckResult } from '../../../check/types/result.js';
-import type { Finding } from '../../../check/rules/finding.js';
-import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
 import type { ShrinkBudget } from '../shrink/budget.js';
-import type { Shrinking, ShrinkResult, ShrinkTarget } from '../shrink/shrink.js';
-import { shrinkSchedule } from '../shrink/shrink.js';
+import {
+  type Shrinking,
+  type ShrinkResult,
+  type ShrinkTarget,
+  shrinkSchedule,
+} from '../shrink/shrink.js';
 import type { SystematicResult } from './systematic.js';
 
 /**

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { readRecordedSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { describeFinding } from '../report/failure-text.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
-import { readRecordedSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import { driveClusterModule } from './drive.js';
 
 /** Each node decides whatever it is asked to. */

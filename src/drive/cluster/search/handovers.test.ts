@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type {
   NodeVote,
   SingleDecreeDisk,
 } from '../../../../conformance/subjects/nodes/single-decree.js';
-import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';

@@ -4,8 +4,8 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
-import { composeClusterReport } from '../report/report.js';
 import { describeClusterReport } from '../report/report-text.js';
+import { composeClusterReport } from '../report/report.js';
 import { driveClusterModule } from './drive.js';
 import { judgeFailure } from './failures.js';
 import { isUnconfirmed, searchForHarm } from './harm-search.js';

@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
-import type { Schedule } from '../../../schedule/schedule.js';
 import { readSchedule } from '../../../schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'nodes', { schedules: 20, runs: 0, shrinkRuns: 100, ...options });

@@ -6,8 +6,7 @@ import { describeHarm } from '../report/failure-text.js';
 import { buildFinding } from '../report/finding.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 import { withShorterRun } from './failure-shrinker.js';
 import { judgeFailure } from './failures.js';
 

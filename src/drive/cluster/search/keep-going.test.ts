@@ -5,8 +5,7 @@ import { withFindingsOf } from '../report/combine.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { NodeFailure } from '../report/node-failure.js';
 import { describeClusterReport } from '../report/report-text.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 type Bug = 'restart' | 'commit' | 'catch-up' | 'throws' | 'invalid-event';
 

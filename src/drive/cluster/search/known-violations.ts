@@ -7,6 +7,7 @@
  * The verdict is `unsafe` by then; at worst, a second bug at the same site is found later.
  * keep-going.test.ts has such a bug.
  */
+
 import type { Finding } from '../../../check/rules/finding.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { DrivenCluster } from '../cluster.js';

@@ -3,8 +3,8 @@
  * treated like a violation of unknown impact: simplified, so that as little as possible is settled
  * when the exception applies, and then continued in many ways.
  */
-import type { ExceptionId } from '../../../../model/rules/exceptions.js';
-import { isRefutable } from '../../../../model/rules/exceptions.js';
+
+import { type ExceptionId, isRefutable } from '../../../../model/rules/exceptions.js';
 import { increment } from '../../../base/counts.js';
 import { exceptionsIn } from '../../../check/precheck/precheck.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';

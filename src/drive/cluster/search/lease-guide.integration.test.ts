@@ -1,4 +1,5 @@
 /** Runs the lease of docs/guides/leases.md with that page's commands and mistakes. */
+
 import { execFile } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

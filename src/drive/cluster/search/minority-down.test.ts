@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterReport } from '../report/report.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 /** Each node decides a request in a slot of its own, once `isEnough` accepts the nodes that answered. */
 const waitingFor = (isEnough: (answered: Set<string>, size: number) => boolean): NodeModule => ({

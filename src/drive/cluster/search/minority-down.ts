@@ -2,15 +2,16 @@
  * Repeats the start of a run with a minority down. A search does so for its first schedules, whose
  * counterexamples are the simplest, and for a `--run` that is older than rolling outages.
  */
+
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { finishChanges } from '../liveness/phase.js';
 import {
   actionsBeforeOutage,
   changesMembersUnasked,
   findLeader,
   listOutages,
 } from '../liveness/outages.js';
+import { finishChanges } from '../liveness/phase.js';
 
 const MAX_REPEATED_ACTIONS = 200;
 

@@ -1,10 +1,10 @@
 /** The network of a scripted or systematic run, which ends at a consensus violation. */
+
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness } from '../harness.js';
 import { Network } from '../simulation/network.js';
-import type { TimeFaults } from '../simulation/node-time.js';
-import { NodeTime } from '../simulation/node-time.js';
+import { type TimeFaults, NodeTime } from '../simulation/node-time.js';
 
 export function createPlainNetwork(
   { options, traits }: ClusterHarness,

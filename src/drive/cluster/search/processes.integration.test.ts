@@ -2,17 +2,18 @@
  * Tests clusters of real processes, with one process per node or one process for all nodes. Also
  * tests that no process or folder is left behind, however a run ends.
  */
+
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { processesWith } from '../../../testing/processes.js';
 import { tempVariableName } from '../../../base/shell.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { resultOf, startPaxcheck } from '../../../testing/cli.js';
+import { processesWith } from '../../../testing/processes.js';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
-import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';
+import { driveClusterCommand } from './drive.js';
 
 const resolvePath = (relativePath: string): string =>
   fileURLToPath(new URL(relativePath, import.meta.url));

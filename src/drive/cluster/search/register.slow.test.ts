@@ -1,16 +1,21 @@
 import { describe, expect, test } from 'vitest';
-import type { RegisterBug } from '../../../../conformance/subjects/registers/node.js';
-import { registerModule } from '../../../../conformance/subjects/registers/node.js';
-import type { ClusterModule, ClusterReport, DriveClusterOptions } from '../../drive.js';
-import { driveClusterModule } from '../../drive.js';
-import type { Trace } from '../../../index.js';
-import { checkAll, readTraces } from '../../../index.js';
+import {
+  type RegisterBug,
+  registerModule,
+} from '../../../../conformance/subjects/registers/node.js';
+import { type Trace, checkAll, readTraces } from '../../../index.js';
 import type { DriveAnswer } from '../../../trace/wire/wire.js';
-import { openHosts } from '../hosts.js';
-import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
-import { LocalClusterConnection } from '../../adapter/module/node.js';
-import { runClusterSuite } from './search.js';
 import type { CommandBody } from '../../adapter/connection.js';
+import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import {
+  type ClusterModule,
+  type ClusterReport,
+  type DriveClusterOptions,
+  driveClusterModule,
+} from '../../drive.js';
+import { openHosts } from '../hosts.js';
+import { runClusterSuite } from './search.js';
 
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
 /** The search ends at the first failure, so a buggy node uses only a part of these runs. */

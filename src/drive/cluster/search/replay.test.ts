@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
+import { driveClusterModule } from './drive.js';
 
 type Encode = (type: string, value: unknown) => unknown;
 const plain: Encode = (type, value) => ({ type, value });

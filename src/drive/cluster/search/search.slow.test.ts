@@ -1,21 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeBug } from '../../../../conformance/subjects/node.js';
 import { modelNode } from '../../../../conformance/subjects/model-node.js';
 import { NODE_VARIANTS } from '../../../../conformance/subjects/node-habits.js';
-import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { type NodeBug, nodeModule } from '../../../../conformance/subjects/node.js';
 import {
   reportingOnlyDecisions,
   withoutSearchForHarm,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import type { DriveClusterOptions } from './drive.js';
-import { driveClusterModule } from './drive.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
+import type { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import type { Schedule } from '../../../schedule/schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
-import type { NodeFailure } from '../report/node-failure.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const driveNodes = (
   module: NodeModule,

@@ -7,38 +7,37 @@
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
  * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
+
 import { plural } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
-import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
+import type { Disks } from '../../adapter/temp-folder.js';
 import type { DrivenCluster } from '../cluster.js';
 import { asSimulatedRun, coverageOfRun } from '../coverage.js';
+import {
+  type ClusterRun,
+  type MeasuredRun,
+  type SearchSetup,
+  ClusterHarness,
+  runOf,
+} from '../harness.js';
 import type { NodeHosts } from '../hosts.js';
-import type { ClusterRun, MeasuredRun, SearchSetup } from '../harness.js';
-import { ClusterHarness, runOf } from '../harness.js';
 import { FAULT_TOLERANCE } from '../liveness/fault-tolerance.js';
 import { isAssertion } from '../node-failure.js';
-import type { ClusterOptions, SimulationBounds } from '../options.js';
-import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
+import {
+  type ClusterOptions,
+  type SimulationBounds,
+  CLUSTER_DEFAULTS,
+  simulationBoundsFor,
+} from '../options.js';
 import { SettingProbes, learnTraits } from '../probes/probes.js';
-import { restartRuns } from './handovers.js';
-import { searchForHarm } from './harm-search.js';
-import { Leads } from './leads.js';
-import { reusedBallotRuns } from './reused-ballot.js';
-import { KnownViolations } from './known-violations.js';
-import { splitClusterRuns } from './split-cluster.js';
-import { edgeValuesFor, valueAdoptionRuns, withValueAdvice } from './edge-values.js';
+import { endingIn } from '../report/node-failure.js';
+import { type ClusterReport, composeClusterReport } from '../report/report.js';
 import { numberRun, parseRunNumber } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
-import type { WorkSplit } from './simulated-runs.js';
-import { SimulatedRuns } from './simulated-runs.js';
-import type { ClusterReport } from '../report/report.js';
-import { composeClusterReport } from '../report/report.js';
-import { endingIn } from '../report/node-failure.js';
-import { runWithMinorityDown } from './minority-down.js';
-import type { TimeBudget } from './budget.js';
 import {
+  type TimeBudget,
   EARLY_CONFIRMATION_TIME_SHARE,
   ROUND,
   SEARCH_TIME_SHARE,
@@ -46,10 +45,18 @@ import {
   describeProgress,
   startBudget,
 } from './budget.js';
+import { edgeValuesFor, valueAdoptionRuns, withValueAdvice } from './edge-values.js';
+import { type EdgeValueCoverage, type SearchCoverage, classifyFailure } from './failures.js';
+import { restartRuns } from './handovers.js';
+import { searchForHarm } from './harm-search.js';
+import { KnownViolations } from './known-violations.js';
+import { Leads } from './leads.js';
+import { runWithMinorityDown } from './minority-down.js';
+import { reusedBallotRuns } from './reused-ballot.js';
+import { type WorkSplit, SimulatedRuns } from './simulated-runs.js';
+import { splitClusterRuns } from './split-cluster.js';
 import { StuckSuspects } from './stuck-suspects.js';
 import { DelayBoundedSearch } from './systematic.js';
-import type { EdgeValueCoverage, SearchCoverage } from './failures.js';
-import { classifyFailure } from './failures.js';
 import { FailureTriage } from './triage.js';
 
 export interface FindingsListener {

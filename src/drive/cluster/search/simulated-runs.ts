@@ -3,17 +3,15 @@
  * thread repeats every failing run itself, so the report does not depend on the number of threads.
  * parallel.integration.test.ts compares the reports.
  */
+
 import { availableParallelism } from 'node:os';
-import type { ExceptionId } from '../../../../model/rules/exceptions.js';
-import { isExceptionId } from '../../../../model/rules/exceptions.js';
-import { exceptionsIn } from '../../../check/precheck/precheck.js';
+import { type ExceptionId, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Shard } from '../../../base/shard.js';
+import { exceptionsIn } from '../../../check/precheck/precheck.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { ClusterOptions, SimulationBounds } from '../options.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
+import { type ClusterOptions, type SimulationBounds, CLUSTER_DEFAULTS } from '../options.js';
 import { addStatistics } from '../statistics.js';
-import type { WorkerSubject, WorkerTask } from '../threads/task.js';
-import { runCountOf, runNumberAt } from '../threads/task.js';
+import { type WorkerSubject, type WorkerTask, runCountOf, runNumberAt } from '../threads/task.js';
 import { WorkerPool } from '../threads/worker-pool.js';
 import { requiredRunsOf } from './budget.js';
 import { classifyFailure } from './failures.js';

@@ -1,7 +1,7 @@
 /** Keeps progress visible within a run, which can take minutes on slow nodes. */
+
 import { plural } from '../../../base/base.js';
-import type { NodeHosts } from '../hosts.js';
-import { delegateTo } from '../hosts.js';
+import { type NodeHosts, delegateTo } from '../hosts.js';
 
 const MAX_SILENT_MS = 1000;
 

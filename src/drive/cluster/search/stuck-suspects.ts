@@ -1,6 +1,7 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
-import type { ClusterHarness, ClusterRun } from '../harness.js';
+
 import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { LivenessProperty } from '../liveness/property.js';
 import { addLimitsOfCheck } from '../statistics.js';
 

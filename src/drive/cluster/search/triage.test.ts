@@ -1,27 +1,21 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeBug } from '../../../../conformance/subjects/node.js';
-import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { type NodeBug, nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { readSchedule } from '../../../schedule/schedule-file.js';
+import { type NodeAction, type Schedule, nodeIds } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
+import { type NodeModule, LocalClusterConnection } from '../../adapter/module/node.js';
+import { withDisks } from '../../adapter/module/setup.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
-import type { ClusterRun } from '../harness.js';
-import { ClusterHarness } from '../harness.js';
+import { type ClusterRun, ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
 import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
-import type { ClusterOptions } from '../options.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
-import type { NodeAction, Schedule } from '../../../schedule/schedule.js';
-import { nodeIds } from '../../../schedule/schedule.js';
-import { readSchedule } from '../../../schedule/schedule-file.js';
-import type { NodeModule } from '../../adapter/module/node.js';
-import { LocalClusterConnection } from '../../adapter/module/node.js';
-import { withDisks } from '../../adapter/module/setup.js';
-import { driveClusterModule } from './drive.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
 import { describeClusterReport } from '../report/report-text.js';
-import type { ClusterReport } from '../report/report.js';
-import { composeClusterReport } from '../report/report.js';
-import { FailureTriage } from './triage.js';
+import { type ClusterReport, composeClusterReport } from '../report/report.js';
+import { driveClusterModule } from './drive.js';
 import { createPlainNetwork } from './plain-network.js';
+import { FailureTriage } from './triage.js';
 
 interface Habits {
   readonly links?: NodeModule['links'];

@@ -2,14 +2,17 @@
  * Decides whether the nodes' violations of safety rules are unsafe. The verdict depends on this, so
  * every bound here counts work, and the user's limits on shrinking do not apply.
  */
+
 import type { ImpactSearchLimits } from '../../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import type { ClusterHarness } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import type { ShrinkTarget } from '../shrink/shrink.js';
 import { continuationsOf } from './continuations.js';
-import type { Failure, GroupOf, JudgedFailure } from './failures.js';
 import {
+  type Failure,
+  type GroupOf,
+  type JudgedFailure,
   firstFindingPerRule,
   isUnsafe,
   judgeFailure,

@@ -5,9 +5,10 @@
  *
  * A saved schedule runs in the same way on nodes whose code has changed.
  */
+
 import { isSameJson } from '../../../base/objects.js';
-import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../../../schedule/schedule.js';
+import type { DrivenCluster } from '../cluster.js';
 import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers.js';
 import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';

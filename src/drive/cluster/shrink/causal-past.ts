@@ -1,4 +1,5 @@
 /** Finds the steps of a run that can have influenced given steps. */
+
 import { actingNode } from '../../../schedule/schedule.js';
 import type { Step } from './adapted-run.js';
 

@@ -3,12 +3,12 @@
  * protocol and the bug, so each kind of cut is tried in proportion to its recent gains, with a size
  * that follows its success.
  */
+
 import { RandomChoices } from '../../../base/random-choices.js';
 import { kindOfAction } from '../../../schedule/actions.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
-import { actingNode } from '../../../schedule/schedule.js';
-import type { Matching, Step } from './adapted-run.js';
+import { type NodeAction, actingNode } from '../../../schedule/schedule.js';
 import { timerNameOf } from '../timers.js';
+import type { Matching, Step } from './adapted-run.js';
 import { kindOf, slotOf } from './message-format.js';
 
 /** Selects the steps of which a cut removes consecutive ones. `sample` is a random action. */

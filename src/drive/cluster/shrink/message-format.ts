@@ -2,6 +2,7 @@
  * Compares the messages of a saved schedule with those of nodes whose code has changed since. A fix
  * changes values, and may add or remove fields. Another implementation has other kinds and fields.
  */
+
 import { isExactNumber, roundExactNumber } from '../../../base/exact-json.js';
 import { isObject, isSameJson } from '../../../base/objects.js';
 

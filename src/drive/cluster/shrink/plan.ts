@@ -2,6 +2,7 @@
  * Turns the steps of a run into a plan, which leaves out what an AdaptedRun adds by itself. A trial
  * that removed such a step would only repeat the run.
  */
+
 import { isSameJson } from '../../../base/objects.js';
 import { actingNode } from '../../../schedule/schedule.js';
 import type { Step } from './adapted-run.js';

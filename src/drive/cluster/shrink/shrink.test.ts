@@ -3,9 +3,9 @@ import {
   createHarnessOf,
   createThreeNodeHarness,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
 import { targetFor } from '../search/failures.js';
 import { UserShrinkBudget } from './budget.js';
 import { shrinkSchedule } from './shrink.js';

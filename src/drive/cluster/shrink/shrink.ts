@@ -6,17 +6,21 @@
  * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
  * the actions to remove from a plan (plan.ts), and smaller-cluster.ts the nodes.
  */
+
 import type { Finding } from '../../../check/rules/finding.js';
+import { kindOfAction } from '../../../schedule/actions.js';
+import {
+  type NodeAction,
+  type RunSetup,
+  actingNode,
+  cutOf,
+  keepsWrites,
+} from '../../../schedule/schedule.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { kindOfAction } from '../../../schedule/actions.js';
-import type { NodeAction, RunSetup } from '../../../schedule/schedule.js';
-import { actingNode, cutOf, keepsWrites } from '../../../schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
-import type { Matching, Step } from './adapted-run.js';
-import { AdaptedRun } from './adapted-run.js';
-import type { ShrinkBudget, ShrinkLimit } from './budget.js';
-import { workOf } from './budget.js';
+import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
+import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
 import { causalPast } from './causal-past.js';
 import { CutChooser, lastDeadEnds } from './cuts.js';
 import { mergeTicks } from './plan.js';

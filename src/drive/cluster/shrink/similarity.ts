@@ -1,4 +1,5 @@
 /** Compares messages without knowing their format. */
+
 import { restoreExactNumbers } from '../../../base/exact-json.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 

@@ -1,7 +1,7 @@
 /** Moves a schedule to a cluster with fewer nodes. */
+
 import { fieldsOf } from '../../../schedule/actions.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
-import { nodeIds } from '../../../schedule/schedule.js';
+import { type NodeAction, nodeIds } from '../../../schedule/schedule.js';
 import type { Step } from './adapted-run.js';
 
 /** The new name of each node whose steps are kept. */

@@ -1,4 +1,5 @@
 /** Draws the outages of simulated runs. */
+
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { Outage } from '../harness.js';
 import { findLeader, listOutages, mustProgress } from '../liveness/outages.js';

@@ -1,4 +1,5 @@
 /** Sorts messages into classes without knowing their protocol. A poor class only wastes steps. */
+
 import { isObject } from '../../../base/objects.js';
 
 /** Deep enough for an envelope around a tagged body. Deeper fields are mostly log entries. */

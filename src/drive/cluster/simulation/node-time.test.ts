@@ -11,13 +11,13 @@ import {
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { learnTraits } from '../probes/probes.js';
+import { createPlainNetwork } from '../search/plain-network.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
 import { DelayBoundedSearch } from '../search/systematic.js';
+import type { TimeFaults } from './node-time.js';
+import { ALL_WAVES, Waves } from './policies/waves.js';
 import { numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';
-import { ALL_WAVES, Waves } from './policies/waves.js';
-import type { TimeFaults } from './node-time.js';
-import { createPlainNetwork } from '../search/plain-network.js';
 
 async function start(module: NodeModule, faults?: TimeFaults) {
   const harness = await createThreeNodeHarness(module, { quietSteps: 0 });

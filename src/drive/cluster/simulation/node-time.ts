@@ -2,11 +2,12 @@
  * Chooses the timers with which a node finishes its deferred work, and those with which time passes
  * at it. Each method yields timers, and the caller fires one before it asks for the next.
  */
+
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import { shapeOf } from './message-shape.js';
 import { findKind } from '../timer-kinds.js';
 import type { TimerRole, TimerRoles } from '../timer-roles.js';
+import { shapeOf } from './message-shape.js';
 
 /** A node's step, whose lists grow as further timers fire in it. */
 interface Step {

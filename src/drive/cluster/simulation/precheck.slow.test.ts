@@ -5,8 +5,8 @@ import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { Precheck } from '../../../check/precheck/precheck.js';
-import { simulationBoundsFor } from '../options.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { simulationBoundsFor } from '../options.js';
 import { classifyFailure } from '../search/failures.js';
 import { simulateRun } from './simulator.js';
 

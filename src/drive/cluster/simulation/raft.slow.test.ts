@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RaftBug } from '../../../../conformance/subjects/nodes/raft.js';
-import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
+import { type RaftBug, raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { driveClusterModule } from '../search/drive.js';
 
 const FAILING_RUNS: Record<Exclude<RaftBug, 'right'>, number> = {

@@ -2,6 +2,7 @@
  * `--seed S --run K` must keep its run. released-runs.json has digests of the runs that release
  * 0.3.0 made; never record them again. A liveness check only extends a run, so it is left out.
  */
+
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';

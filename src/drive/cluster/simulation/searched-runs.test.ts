@@ -3,6 +3,7 @@
  * searched-runs/ were recorded from the release that introduced each version of the simulator, with a
  * line for each run. docs/internals/development.md says when they may be recorded again.
  */
+
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { batches } from '../../../../conformance/subjects/designs/batches.js';

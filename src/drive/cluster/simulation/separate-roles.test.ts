@@ -1,25 +1,24 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeRoles, SeparateDesign } from '../../../../conformance/subjects/separate-roles.js';
+import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import {
+  type NodeRoles,
+  type SeparateDesign,
   LAYOUTS,
   SEPARATE_PROFILES,
   separateRoles,
 } from '../../../../conformance/subjects/separate-roles.js';
-import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { ClusterHarness } from '../harness.js';
 import { learnTraits } from '../probes/probes.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import type { DriveClusterOptions } from '../search/drive.js';
-import { driveClusterModule } from '../search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from '../search/drive.js';
 import { handoverGroupsOf } from '../search/handovers.js';
 import { createPlainNetwork } from '../search/plain-network.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
 import { POLICIES } from './policies/policies.js';
-import type { RunKind } from './run-id.js';
-import { numberRun } from './run-id.js';
+import { type RunKind, numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';
 
 type LayoutName = keyof typeof LAYOUTS;

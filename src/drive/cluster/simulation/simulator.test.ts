@@ -1,16 +1,13 @@
 import { describe, expect, it, vi } from 'vitest';
+import { nodeIds } from '../../../schedule/schedule.js';
+import { type NodeModule, LocalClusterConnection } from '../../adapter/module/node.js';
 import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
 import { DrivenCluster } from '../cluster.js';
-import type { ClusterRun } from '../harness.js';
-import { ClusterHarness } from '../harness.js';
+import { type ClusterRun, ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
-import type { ClusterOptions } from '../options.js';
-import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
-import { nodeIds } from '../../../schedule/schedule.js';
-import type { NodeModule } from '../../adapter/module/node.js';
-import { LocalClusterConnection } from '../../adapter/module/node.js';
-import { numberRun, parseRunNumber } from './run-id.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { runNumberOf } from './mix.js';
+import { numberRun, parseRunNumber } from './run-id.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */

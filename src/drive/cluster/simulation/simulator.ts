@@ -3,23 +3,23 @@
  * chooses schedule actions, so a failing run is replayed and shrunk like any other schedule.
  * A run is one policy (policies/) and the parts that join it (parts/).
  */
-import type { ClusterHarness, MeasuredRun, Outage, SearchSetup } from '../harness.js';
-import type { SimulationBounds } from '../options.js';
-import type { DrivenCluster } from '../cluster.js';
+
+import { RandomChoices } from '../../../base/random-choices.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import { RandomChoices } from '../../../base/random-choices.js';
-import { NodeTime, drawTimeFaults } from './node-time.js';
+import type { DrivenCluster } from '../cluster.js';
+import type { ClusterHarness, MeasuredRun, Outage, SearchSetup } from '../harness.js';
+import type { SimulationBounds } from '../options.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients } from './clients.js';
 import { Network } from './network.js';
+import { NodeTime, drawTimeFaults } from './node-time.js';
 import type { PartInRun } from './parts/part.js';
 import { partsOf } from './parts/parts.js';
 import { POLICIES } from './policies/policies.js';
 import type { Play, RunPlan, Simulation } from './policies/policy.js';
 import { onStage } from './policies/stage.js';
-import type { RunId, RunKind } from './run-id.js';
-import { parseRunNumber, streamOf } from './run-id.js';
+import { type RunId, type RunKind, parseRunNumber, streamOf } from './run-id.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;

@@ -1,11 +1,11 @@
 /** Connects a worker thread to nodes of its own. */
+
 import type { Connection } from '../../adapter/connection.js';
 import { AdapterProcess } from '../../adapter/driver.js';
-import type { Disks } from '../../adapter/temp-folder.js';
-import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import { loadNodeModule } from '../../adapter/module/load.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
 import { createDisksFor } from '../../adapter/module/setup.js';
+import { type Disks, createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { WorkerSubject } from './task.js';
 
 /** The caller must remove the disks. Throws DriverError. */

@@ -1,7 +1,8 @@
 /** The data that the main thread and the simulation workers exchange. */
-import type { ClientDeed } from '../../../trace/wire/wire.js';
+
 import type { Shard } from '../../../base/shard.js';
 import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
+import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { DriverOptions } from '../../adapter/driver.js';
 import type { ClusterHarness, NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';

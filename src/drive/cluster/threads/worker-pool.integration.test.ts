@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
-import type { WorkerSubject, WorkerTask } from './task.js';
-import { NEXT_POSITION, POSITION_LIMIT, STOPPED } from './task.js';
+import {
+  type WorkerSubject,
+  type WorkerTask,
+  NEXT_POSITION,
+  POSITION_LIMIT,
+  STOPPED,
+} from './task.js';
 import { WorkerPool } from './worker-pool.js';
 
 const RUNS = 200;

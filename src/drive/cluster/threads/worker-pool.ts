@@ -1,8 +1,14 @@
 /** Worker threads that perform simulated runs ahead of the main thread. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { WorkerResult, WorkerTask } from './task.js';
-import { NEXT_POSITION, POSITION_LIMIT, STOPPED } from './task.js';
+import {
+  type WorkerResult,
+  type WorkerTask,
+  NEXT_POSITION,
+  POSITION_LIMIT,
+  STOPPED,
+} from './task.js';
 
 /** Limits the work that is wasted while the main thread shrinks a failing run. */
 const RUNS_AHEAD_PER_THREAD = 64;

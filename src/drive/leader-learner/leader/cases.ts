@@ -1,12 +1,18 @@
 /** Selects the generated cases (src/vectors/cases) that apply to a leader. */
+
 import { groupBy, range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
-import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, TIMEOUT } from '../../../vectors/table/steps.js';
-import { asColocated } from '../../../vectors/cases/colocated/own-acceptor.js';
+import { asColocated, otherAcceptors } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { PACE_GROUP } from '../../../vectors/cases/leader/pace.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
-import { otherAcceptors } from '../../../vectors/cases/colocated/own-acceptor.js';
+import {
+  type CaseGroup,
+  type Step,
+  type TestCase,
+  AWKWARD_VALUES,
+  LEADER_COUNT,
+  TIMEOUT,
+} from '../../../vectors/table/steps.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
 import type { RoleSubject } from '../scenario/subject.js';
 import { fastCases } from './fast.js';

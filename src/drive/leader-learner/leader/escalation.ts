@@ -2,16 +2,22 @@
  * A violation may be harmless in the cluster in which it was found, and fatal in another that gives
  * the leader the same inputs. These functions turn a scenario into cases with such clusters.
  */
+
 import type { Ballot } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
 import type { DriveBallot } from '../../../trace/wire/wire.js';
-import type { SlotVote, Step } from '../../../vectors/table/steps.js';
-import { LEADER_COUNT, RESTART, TIMEOUT, isOwnBallot } from '../../../vectors/table/steps.js';
+import {
+  type SlotVote,
+  type Step,
+  LEADER_COUNT,
+  RESTART,
+  TIMEOUT,
+  isOwnBallot,
+} from '../../../vectors/table/steps.js';
+import type { RoleViolation } from '../explore.js';
 import type { Scenario } from '../scenario/scenario.js';
 import type { RoleInput } from '../scenario/subject.js';
-import type { ScenarioConfig } from '../scenario/trace.js';
-import { acceptorId } from '../scenario/trace.js';
-import type { RoleViolation } from '../explore.js';
+import { type ScenarioConfig, acceptorId } from '../scenario/trace.js';
 import type { LeaderCase } from './player.js';
 
 function ownBallotsIn({ ballots }: ScenarioConfig, scenario: Scenario): Ballot[] {

@@ -2,10 +2,10 @@
  * The cases for Fast Paxos, which the test vectors do not cover. In a fast ballot each acceptor may
  * vote for another client's value, so they enumerate the ways in which the votes can split.
  */
+
 import { combinationsOf, range } from '../../../../model/util/lists.js';
 import { FIRST_BALLOT_WAIT, nextBallotWait } from '../../../vectors/cases/leader/waits.js';
-import type { SlotVote, Step } from '../../../vectors/table/steps.js';
-import { LEADER_COUNT, TIMEOUT } from '../../../vectors/table/steps.js';
+import { type SlotVote, type Step, LEADER_COUNT, TIMEOUT } from '../../../vectors/table/steps.js';
 import type { LeaderCase } from './player.js';
 
 const CLIENT_VALUES = ['x', 'y'];

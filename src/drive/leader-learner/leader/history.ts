@@ -2,9 +2,9 @@
  * Reconstructs the votes behind a generated case. A case lists only what the leader sees, but the
  * checker needs a whole run of the cluster.
  */
+
 import { range } from '../../../../model/util/lists.js';
-import type { SlotVote, Step } from '../../../vectors/table/steps.js';
-import { isOwnBallot } from '../../../vectors/table/steps.js';
+import { type SlotVote, type Step, isOwnBallot } from '../../../vectors/table/steps.js';
 
 export type PromiseStep = Extract<Step, { kind: 'promise' }>;
 

@@ -2,15 +2,22 @@
  * Enumerates the next steps that the simulated cluster can take towards a leader under test. The
  * number of faults is bounded, and steps that differ only in acceptor names are listed once.
  */
+
 import { range } from '../../../../model/util/lists.js';
-import type { SimulatedEnvironment } from '../scenario/environment.js';
-import { isUntouched, quorumsToTry } from '../scenario/environment.js';
+import { type SimulatedEnvironment, isUntouched, quorumsToTry } from '../scenario/environment.js';
 import type { SentLeaderMessage } from '../scenario/scenario.js';
 import { ownAcceptorOf } from '../scenario/trace.js';
 import { VALUES_IN_SLOT, Y } from '../scenario/values.js';
 import { isRivalBallot } from './rivals.js';
-import type { Fault, Interference, LeaderMove, LeaderSetting, LeaderState } from './state.js';
-import { messageKey, ownBallotsOf } from './state.js';
+import {
+  type Fault,
+  type Interference,
+  type LeaderMove,
+  type LeaderSetting,
+  type LeaderState,
+  messageKey,
+  ownBallotsOf,
+} from './state.js';
 
 /** Upper bounds on how often each kind of fault happens in a search, and all kinds together. */
 export type FaultBudget = Readonly<Record<Fault | 'total', number>>;

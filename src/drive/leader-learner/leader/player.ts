@@ -6,30 +6,42 @@
  * A case numbers the leader's ballots 3, 6, 9 and so on, and the rivals' ballots in between. The
  * cluster runs these ballots one after another, and holds back the replies that arrive late.
  */
+
 import type { Ballot, Value } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
-import type {
-  AcceptorReply as ReplyStep,
-  Input,
-  SlotVote,
-  TestCase,
-  Wait,
+import {
+  type AcceptorReply as ReplyStep,
+  type Input,
+  type SlotVote,
+  type TestCase,
+  type Wait,
+  LEADER_COUNT,
+  NOOP,
+  isOwnBallot,
 } from '../../../vectors/table/steps.js';
-import { LEADER_COUNT, NOOP, isOwnBallot } from '../../../vectors/table/steps.js';
-import type { EnvironmentUpdate } from '../scenario/environment.js';
-import { emptyUpdate, trimDecidedSlots, voteFor } from '../scenario/environment.js';
+import { takeMove } from '../explore.js';
+import {
+  type EnvironmentUpdate,
+  emptyUpdate,
+  trimDecidedSlots,
+  voteFor,
+} from '../scenario/environment.js';
 import type { ScenarioRunner } from '../scenario/runner.js';
 import type { AcceptorReply, SentLeaderMessage } from '../scenario/scenario.js';
 import { ownAcceptorOf } from '../scenario/trace.js';
 import { ANY_VALUE, VALUES_IN_SLOT, Y } from '../scenario/values.js';
-import { takeMove } from '../explore.js';
-import type { CaseVote, PromiseStep } from './history.js';
-import { votesBehind } from './history.js';
+import { type CaseVote, type PromiseStep, votesBehind } from './history.js';
+import type { Patience } from './positions.js';
 import { findRivalProposal, isRivalBallot, prepareAsRival, proposeAsRival } from './rivals.js';
 import type { LeaderStateSpace } from './space.js';
-import type { LeaderMove, LeaderSetting, LeaderState } from './state.js';
-import { messageKey, ownBallotsOf, recordUpdate } from './state.js';
-import type { Patience } from './positions.js';
+import {
+  type LeaderMove,
+  type LeaderSetting,
+  type LeaderState,
+  messageKey,
+  ownBallotsOf,
+  recordUpdate,
+} from './state.js';
 
 export interface LeaderCase {
   /** The id of the case's group. */

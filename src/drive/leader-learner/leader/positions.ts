@@ -2,12 +2,12 @@
  * A position is an abstraction of a leader's state, as far as its messages show it. The search
  * starts once from each position that the generated cases reach.
  */
+
 import type { Vote } from '../../../../model/types.js';
-import type { Wait } from '../../../vectors/table/steps.js';
 import { plural } from '../../../base/base.js';
+import type { Wait } from '../../../vectors/table/steps.js';
 import { VALUES_IN_SLOT } from '../scenario/values.js';
-import type { LeaderState } from './state.js';
-import { ownBallotsOf } from './state.js';
+import { type LeaderState, ownBallotsOf } from './state.js';
 
 /** Describes the leader's position. Equal descriptions mean the same position. */
 export function positionOf(state: LeaderState): string {

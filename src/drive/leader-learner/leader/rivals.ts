@@ -1,9 +1,11 @@
 /** The steps of the simulated competing leaders ("rivals") in a leader test. */
+
 import { membersOf } from '../../../../model/quorum.js';
 import { isEnabled } from '../../../../model/synod.js';
 import type { Ballot, Value, Vote } from '../../../../model/types.js';
-import type { EnvironmentUpdate, SimulatedEnvironment } from '../scenario/environment.js';
 import {
+  type EnvironmentUpdate,
+  type SimulatedEnvironment,
   applyAction,
   emptyUpdate,
   openFastBallot,
@@ -14,8 +16,7 @@ import {
   voteFor,
 } from '../scenario/environment.js';
 import { withFastBallot } from '../scenario/fast.js';
-import type { ScenarioConfig } from '../scenario/trace.js';
-import { ownAcceptorOf } from '../scenario/trace.js';
+import { type ScenarioConfig, ownAcceptorOf } from '../scenario/trace.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES, Y, Z } from '../scenario/values.js';
 
 /**

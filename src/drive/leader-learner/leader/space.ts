@@ -1,10 +1,15 @@
 /** The state space for testing a leader. It contains every continuation within a fault budget. */
+
 import type { RoleStateSpace } from '../explore.js';
-import type { FaultBudget } from './moves.js';
-import { leaderMoves } from './moves.js';
-import type { LeaderState, LeaderMove, LeaderSetting } from './state.js';
-import { applyLeaderOutcome, prepareLeaderMove } from './state.js';
 import { inputsKeyOf, cachedJson } from '../scenario/scenario.js';
+import { type FaultBudget, leaderMoves } from './moves.js';
+import {
+  type LeaderState,
+  type LeaderMove,
+  type LeaderSetting,
+  applyLeaderOutcome,
+  prepareLeaderMove,
+} from './state.js';
 
 export interface LeaderStateSpace extends RoleStateSpace<LeaderState, LeaderMove> {
   readonly config: LeaderSetting;

@@ -2,14 +2,17 @@
  * The state and transitions of a leader test, which consists of the leader under test, simulated
  * acceptors and simulated competing leaders ("rivals").
  */
+
 import { isFastIn } from '../../../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../../../model/types.js';
-import type { DriveReply } from '../../../trace/wire/wire.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
+import type { DriveReply } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';
+import type { PreparedMove } from '../explore.js';
 import { rivalRequestInput, withOwnAcceptor } from '../scenario/colocated.js';
-import type { EnvironmentUpdate, SimulatedEnvironment } from '../scenario/environment.js';
 import {
+  type EnvironmentUpdate,
+  type SimulatedEnvironment,
   applyAction,
   handleLeaderMessage,
   openFastBallot,
@@ -21,10 +24,14 @@ import {
 import { isMatchedReply } from '../scenario/matched-replies.js';
 import type { AcceptorReply, SentLeaderMessage, Scenario } from '../scenario/scenario.js';
 import type { NodePlacement, RoleOutcome } from '../scenario/subject.js';
-import type { ScenarioConfig } from '../scenario/trace.js';
-import { acceptorId, ownAcceptorOf, wireFloorOf, votesInReplies } from '../scenario/trace.js';
+import {
+  type ScenarioConfig,
+  acceptorId,
+  ownAcceptorOf,
+  wireFloorOf,
+  votesInReplies,
+} from '../scenario/trace.js';
 import { FAST_CLIENT_VALUES, X, Z } from '../scenario/values.js';
-import type { PreparedMove } from '../explore.js';
 import { findRivalProposal, prepareAsRival, proposeAsRival, runNextRivalBallot } from './rivals.js';
 
 /** The configuration of a leader test: the leader's identity, its cluster and its network. */

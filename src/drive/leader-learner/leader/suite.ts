@@ -3,16 +3,16 @@
  * they reach, it then takes random walks and searches all short continuations. It ends at the first
  * counterexample that is no known failure.
  */
-import { memoizeByKey } from '../../../base/memoize.js';
+
 import { increment } from '../../../base/counts.js';
+import { memoizeByKey } from '../../../base/memoize.js';
 import { Sampler } from '../../../vectors/cases/leader/sampler.js';
 import { DriverError } from '../../adapter/error.js';
 import { counterOf } from '../../adapter/module/token-text.js';
-import type { Scenario } from '../scenario/scenario.js';
-import { inputsOf } from '../scenario/scenario.js';
+import { type RoleViolation, takeMove } from '../explore.js';
+import { type Scenario, inputsOf } from '../scenario/scenario.js';
 import type { ValueTable } from '../scenario/values.js';
-import type { RoleViolation } from '../explore.js';
-import { takeMove } from '../explore.js';
+import type { SuiteRun } from '../suite-run.js';
 import {
   MIN_SLOW_BALLOT,
   hasRestart,
@@ -22,17 +22,12 @@ import {
   selectCases,
 } from './cases.js';
 import { caseOfViolation, harsherCases } from './escalation.js';
-import type { FaultBudget } from './moves.js';
-import { NO_FAULTS } from './moves.js';
-import type { LeaderCase, PlayContext } from './player.js';
-import { CasePlayer, isRepeatedPromise } from './player.js';
+import { type FaultBudget, NO_FAULTS } from './moves.js';
+import { type LeaderCase, type PlayContext, CasePlayer, isRepeatedPromise } from './player.js';
 import { Patience, positionOf } from './positions.js';
-import type { LeaderStateSpace } from './space.js';
-import { leaderStateSpace } from './space.js';
-import type { LeaderSetting, LeaderState } from './state.js';
-import { initialLeaderState } from './state.js';
+import { type LeaderStateSpace, leaderStateSpace } from './space.js';
+import { type LeaderSetting, type LeaderState, initialLeaderState } from './state.js';
 import { WALK_LENGTH, takeWalk } from './walks.js';
-import type { SuiteRun } from '../suite-run.js';
 
 const CLUSTER_SIZES = [3, 4, 5];
 /** Larger clusters multiply a search's branches, and add only the size of a quorum. */

@@ -1,11 +1,11 @@
 /** Random walks through a leader's state space. They combine more faults than a search can. */
+
 import { groupBy, range } from '../../../../model/util/lists.js';
 import type { Sampler } from '../../../vectors/cases/leader/sampler.js';
 import { takeMove } from '../explore.js';
 import type { SuiteRun } from '../suite-run.js';
 import type { LeaderStateSpace } from './space.js';
-import type { LeaderMove, LeaderState } from './state.js';
-import { messageKey, ownBallotsOf } from './state.js';
+import { type LeaderMove, type LeaderState, messageKey, ownBallotsOf } from './state.js';
 
 export const WALK_LENGTH = 12;
 

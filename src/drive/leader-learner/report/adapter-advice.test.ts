@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDesign } from '../../../../conformance/subjects/colocated/node.js';
-import { colocatedNode } from '../../../../conformance/subjects/colocated/node.js';
+import { type NodeDesign, colocatedNode } from '../../../../conformance/subjects/colocated/node.js';
 import { modelLeader } from '../../../../conformance/subjects/model-leader.js';
 import { collapseFixedLimits } from '../../../report/text/fixed-limits.js';
 import type { DriveRoleOutput } from '../../../trace/wire/wire.js';

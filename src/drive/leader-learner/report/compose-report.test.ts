@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeModule } from '../../drive.js';
-import { driveRoleModule } from '../../drive.js';
+import { type NodeModule, driveRoleModule } from '../../drive.js';
 
 test.each(['ballot 3', 'x in ballot 3', '[1,p1]'])(
   'a report quotes the value "%s" as it is',

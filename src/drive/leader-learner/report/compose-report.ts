@@ -1,36 +1,32 @@
 /** Builds the report on a leader or learner from the suite's findings. */
+
 import type { FailedConjunct } from '../../../../model/guard.js';
 import { registerLeader } from '../../../../model/register.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
 import type { Finding } from '../../../check/rules/finding.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 import { RULE_GUIDES } from '../../../report/text/rule-guides.js';
 import { describeRun } from '../../../report/text/run.js';
-import type { CountedRuleResult } from '../../common-report.js';
-import { composeCommonReport, ruleResultOf } from '../../common-report.js';
-import type { Impact, SuiteEvidence } from '../../verdict.js';
-import type { DriveProfileId } from '../../adapter/profiles.js';
 import { formatWireValue } from '../../adapter/module/token-text.js';
-import { acceptorId } from '../scenario/trace.js';
-import type { ScenarioConfig } from '../scenario/trace.js';
+import type { DriveProfileId } from '../../adapter/profiles.js';
+import { type CountedRuleResult, composeCommonReport, ruleResultOf } from '../../common-report.js';
+import type { Terms } from '../../terms.js';
+import type { Impact, SuiteEvidence } from '../../verdict.js';
+import { type RoleFindings, type RoleViolation, severityOf } from '../explore.js';
+import { toCaseTrace } from '../scenario/check-scenario.js';
+import { formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
+import { highestReportedValue } from '../scenario/lineages.js';
+import { type Scenario, inputsOf } from '../scenario/scenario.js';
+import { type RoleName, isColocatedLeader } from '../scenario/subject.js';
+import { acceptorId, type ScenarioConfig } from '../scenario/trace.js';
+import type { RoleSession } from '../session.js';
 import {
   restsOnTrimmedSlot,
   showsUnsentProposal,
   suggestAdapterChanges,
 } from './adapter-advice.js';
-import type { RoleFindings, RoleViolation } from '../explore.js';
-import { severityOf } from '../explore.js';
 import type { RoleCase, RoleReport } from './report.js';
-import type { RoleSession } from '../session.js';
-import type { Scenario } from '../scenario/scenario.js';
-import { inputsOf } from '../scenario/scenario.js';
-import { highestReportedValue } from '../scenario/lineages.js';
-import { toCaseTrace } from '../scenario/check-scenario.js';
-import type { RoleName } from '../scenario/subject.js';
-import { isColocatedLeader } from '../scenario/subject.js';
-import { formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
-import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
-import type { Terms } from '../../terms.js';
 
 /** For each role, the rules that its answers could violate. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {

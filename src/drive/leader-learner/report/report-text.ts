@@ -2,15 +2,14 @@
  * Formats a leader or learner report as text: the verdict, the rule violation, whether it can break
  * safety, and the limits of the test.
  */
+
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import { formatCommand } from '../../../base/shell.js';
-import type {
-  DriveTextOptions,
-  LabelledDetail,
-  ViolationText,
-} from '../../../report/text/drive-layout.js';
 import {
+  type DriveTextOptions,
+  type LabelledDetail,
+  type ViolationText,
   PLACEHOLDER_INVOCATION,
   violationDetails,
   consequenceSection,

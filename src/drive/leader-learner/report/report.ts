@@ -2,6 +2,7 @@
  * The result of the leader or learner suite as stable JSON: format `paxcheck-drive`, version 1
  * (spec/driver-protocol.md).
  */
+
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { SingleRoleReport } from '../../common-report.js';
 import type { RoleName } from '../scenario/subject.js';

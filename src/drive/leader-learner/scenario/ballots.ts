@@ -2,6 +2,7 @@
  * Converts the ballots of several leaders between the model's consecutive numbers (ranks) and the
  * implementation's wire format.
  */
+
 import type { Ballot } from '../../../../model/types.js';
 import type { DriveBallot } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';

@@ -2,23 +2,28 @@
  * Checks the history of a leader or learner test with the trace checker, which also determines
  * whether a rule violation can lead to disagreement.
  */
+
 import { hasTrait } from '../../../../model/rules/attributes.js';
-import type { CheckResult } from '../../../check/types/result.js';
-import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../../check/types/result.js';
-import type { Finding } from '../../../check/rules/finding.js';
 import { checkTrace } from '../../../check/pipeline.js';
 import { projectOntoSlot } from '../../../check/profiles/multi/slots/projection.js';
 import { withSlot } from '../../../check/profiles/multi/stream/slot-analyses.js';
+import { checkEvent } from '../../../check/rules/check-event.js';
 import { compileTrace } from '../../../check/rules/compile.js';
 import { createCheckerContext } from '../../../check/rules/context.js';
-import { checkEvent } from '../../../check/rules/check-event.js';
+import type { Finding } from '../../../check/rules/finding.js';
+import { type CheckResult, DEFAULT_MAX_IMPACT_SEARCHES } from '../../../check/types/result.js';
 import type { Trace } from '../../../trace/trace.js';
 import { declaringRunStart } from '../../../trace/wire/versions.js';
 import { reduceToSingleDecree } from './lineages.js';
-import type { ScenarioConfig, ScenarioTrace } from './trace.js';
-import { scenarioToTrace, activeNode, votesInReplies } from './trace.js';
 import { nodeActionsOf } from './own-replies.js';
 import type { NodeAction, Scenario } from './scenario.js';
+import {
+  type ScenarioConfig,
+  type ScenarioTrace,
+  scenarioToTrace,
+  activeNode,
+  votesInReplies,
+} from './trace.js';
 
 /**
  * The result of checking the implementation's latest outputs: the rules that they violate and the

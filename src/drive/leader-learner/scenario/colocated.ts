@@ -2,6 +2,7 @@
  * Connects a colocated node, which is leader and acceptor in one, to the simulated cluster. The
  * cluster takes no model step for the node's acceptor: rivals send their requests to the node.
  */
+
 import { EMPTY_HISTORY, addReply, highestVote, maxBal } from '../../../../model/history.js';
 import type { Action, Synod } from '../../../../model/synod.js';
 import type { Reply, Vote } from '../../../../model/types.js';
@@ -10,8 +11,8 @@ import { promiseReporting } from './own-promises.js';
 import { nodeActionsOf } from './own-replies.js';
 import type { Scenario } from './scenario.js';
 import type { RoleInput } from './subject.js';
-import type { ScenarioConfig } from './trace.js';
 import {
+  type ScenarioConfig,
   activeNode,
   bestSupportedBallot,
   isMajority,

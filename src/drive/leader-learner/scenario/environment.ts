@@ -3,25 +3,31 @@
  * leaders. It takes only steps that Paxos.tla allows, so every input that it produces could come
  * from a correct cluster.
  */
-import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
-import type { Action, Cluster, Synod, Transition } from '../../../../model/synod.js';
-import type { Ballot, Reply, Value, Vote } from '../../../../model/types.js';
-import type { Leader } from '../../../../model/leader.js';
-import { referenceLeader } from '../../../../model/leader.js';
+
+import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../../model/acceptor.js';
 import { fastAcceptor, fastPaxos } from '../../../../model/fast.js';
+import { highestVote, votedFor } from '../../../../model/history.js';
+import { type Leader, referenceLeader } from '../../../../model/leader.js';
 import { chosenValues } from '../../../../model/learner.js';
 import { log, trimmingAcceptor } from '../../../../model/log.js';
 import { membersOf } from '../../../../model/quorum.js';
 import { historyIn, slotOf, slotsOf, votesIn } from '../../../../model/slots.js';
-import { highestVote, votedFor } from '../../../../model/history.js';
 import {
+  type Action,
+  type Cluster,
+  type Synod,
+  type Transition,
   initialCluster,
   isEnabled,
   messageHistoryOf,
   synod,
   take,
 } from '../../../../model/synod.js';
+import type { Ballot, Reply, Value, Vote } from '../../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
 import { initialFastBallots, withFastBallot } from './fast.js';
 import { cachedJson } from './scenario.js';

@@ -1,7 +1,7 @@
 /** Fast Paxos quorums and fast ballots for the simulated cluster. */
+
 import { fastQuorums } from '../../../../model/fast.js';
-import type { FastBallots } from '../../../../model/quorum.js';
-import { majorities } from '../../../../model/quorum.js';
+import { type FastBallots, majorities } from '../../../../model/quorum.js';
 import type { Synod } from '../../../../model/synod.js';
 import type { Ballot } from '../../../../model/types.js';
 

@@ -1,14 +1,14 @@
 /** Formats scenarios for reports. */
+
 import type { Names, Reply } from '../../../../model/types.js';
-import { formatWireValue } from '../../adapter/module/token-text.js';
-import type { DriveAnnouncement, DriveReply, DriveRequest } from '../../../trace/wire/wire.js';
-import { formatClientRequest } from '../../../trace/client-request.js';
 import { describeStep } from '../../../report/text/run.js';
-import type { ScenarioConfig } from './trace.js';
-import { acceptorId, activeNode } from './trace.js';
+import { formatClientRequest } from '../../../trace/client-request.js';
+import type { DriveAnnouncement, DriveReply, DriveRequest } from '../../../trace/wire/wire.js';
+import { formatWireValue } from '../../adapter/module/token-text.js';
 import { nodeActionsOf } from './own-replies.js';
 import type { NodeAction, Scenario } from './scenario.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
+import { type ScenarioConfig, acceptorId, activeNode } from './trace.js';
 import type { WireProposal } from './values.js';
 
 const formatBallot = (ballot: unknown): string =>

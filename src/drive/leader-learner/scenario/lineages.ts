@@ -10,15 +10,14 @@
  * The checker's `register` profile cannot do this. It assumes that a leader derives its value from
  * the highest reported vote, which is what a leader test must find out from the known requests.
  */
+
 import type { Ballot, Reply, Value, Vote } from '../../../../model/types.js';
 import { toSingleDecreeHeader } from '../../../check/profiles/register/labels.js';
+import { type ClientRequest, applyRegisterRequest } from '../../../trace/client-request.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { BallotToken } from '../../../trace/wire/wire.js';
-import type { ClientRequest } from '../../../trace/client-request.js';
-import { applyRegisterRequest } from '../../../trace/client-request.js';
 import type { AcceptorReply, ScenarioStep, Scenario } from './scenario.js';
-import type { ScenarioConfig } from './trace.js';
-import { votesInReplies } from './trace.js';
+import { type ScenarioConfig, votesInReplies } from './trace.js';
 import type { ValueTable } from './values.js';
 
 /** The fields of an event, or of a reported vote, that name a proposal. */

@@ -1,9 +1,9 @@
 /** Decides which replies can reach a leader that declares `caps.matchedReplies`. */
+
 import type { Reply } from '../../../../model/types.js';
 import type { DriveAnnouncement } from '../../../trace/wire/wire.js';
 import type { AcceptorReply, Scenario } from './scenario.js';
-import type { ScenarioConfig } from './trace.js';
-import { acceptorId } from './trace.js';
+import { type ScenarioConfig, acceptorId } from './trace.js';
 
 const requestKindOf = (reply: Reply): 'prepare' | 'accept' =>
   reply.kind === 'nack' ? reply.of : reply.kind === 'promise' ? 'prepare' : 'accept';

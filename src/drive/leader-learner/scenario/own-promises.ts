@@ -1,9 +1,12 @@
 /** Builds the promises of a colocated node in the model's form: one message per reported vote. */
+
 import { allows } from '../../../../model/guard.js';
 import { EMPTY_HISTORY, highestVoteAmong } from '../../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../../model/rules/acceptor-rules.js';
-import type { SubstituteContext } from '../../../../model/rules/substitute-reports.js';
-import { keepsChosenVote } from '../../../../model/rules/substitute-reports.js';
+import {
+  type SubstituteContext,
+  keepsChosenVote,
+} from '../../../../model/rules/substitute-reports.js';
 import { promisesIn, slotOf, votesIn } from '../../../../model/slots.js';
 import type { Ballot, PromiseMessage, Slots, Vote } from '../../../../model/types.js';
 import { VALUES_IN_SLOT } from './values.js';

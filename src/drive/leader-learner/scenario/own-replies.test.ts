@@ -7,14 +7,17 @@ import { encodeAcceptorReply } from '../leader/state.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS } from './ballots.js';
 import { checkLastStep, findScenarioImpact } from './check-scenario.js';
 import { rivalRequestInput } from './colocated.js';
-import type { SimulatedEnvironment } from './environment.js';
-import { applyAction, createEnvironment, emptyUpdate } from './environment.js';
+import {
+  type SimulatedEnvironment,
+  applyAction,
+  createEnvironment,
+  emptyUpdate,
+} from './environment.js';
 import { formatScenario } from './format.js';
 import { isMatchedReply } from './matched-replies.js';
 import type { AcceptorReply, Scenario } from './scenario.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
-import type { ScenarioConfig } from './trace.js';
-import { acceptorId } from './trace.js';
+import { type ScenarioConfig, acceptorId } from './trace.js';
 import { ValueTable } from './values.js';
 
 const [A1, A2] = [0, 1];

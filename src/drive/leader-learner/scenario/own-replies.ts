@@ -6,26 +6,45 @@
  * it, where the trace checker reports the violation. An inferred promise covers only the slot of
  * the proposal that relies on it.
  */
+
 import { allows } from '../../../../model/guard.js';
 import { EMPTY_HISTORY, addReply } from '../../../../model/history.js';
 import { lenientLeader } from '../../../../model/leader.js';
 import { majorities } from '../../../../model/quorum.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../../model/rules/known-values.js';
-import type { SubstituteContext } from '../../../../model/rules/substitute-reports.js';
-import { passesOnProposal } from '../../../../model/rules/substitute-reports.js';
+import {
+  type SubstituteContext,
+  passesOnProposal,
+} from '../../../../model/rules/substitute-reports.js';
 import { promisesIn, slotOf, votesIn } from '../../../../model/slots.js';
-import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../../model/types.js';
-import { sameVote } from '../../../../model/types.js';
+import {
+  type Ballot,
+  type PromiseMessage,
+  type Reply,
+  type Value,
+  type Vote,
+  sameVote,
+} from '../../../../model/types.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import type { DriveAnnouncement, DrivePromise, DriveReply } from '../../../trace/wire/wire.js';
 import { LAYOUT, omitsVote, promiseListing, promiseReporting } from './own-promises.js';
-import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js';
-import { inputsOf } from './scenario.js';
+import {
+  type NodeAction,
+  type OwnReply,
+  type Scenario,
+  type ScenarioStep,
+  inputsOf,
+} from './scenario.js';
 import type { RoleOutcome } from './subject.js';
-import type { KnownReply, ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, isMajority, ownAcceptorOf, promisesFor } from './trace.js';
-import type { WireProposal } from './values.js';
-import { VALUES_IN_SLOT } from './values.js';
+import {
+  type KnownReply,
+  type ScenarioConfig,
+  bestSupportedBallot,
+  isMajority,
+  ownAcceptorOf,
+  promisesFor,
+} from './trace.js';
+import { type WireProposal, VALUES_IN_SLOT } from './values.js';
 
 type InputStep = Extract<ScenarioStep, { kind: 'input' }>;
 type ActionsByStep = readonly (readonly NodeAction[])[];

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { driveRoleCommandLine } from '../drive.js';
 import { AdapterProcess } from '../../adapter/driver.js';
 import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import { driveRoleCommandLine } from '../drive.js';
 import { ScenarioRunner } from './runner.js';
-import type { RoleInput, RoleName } from './subject.js';
-import { openRoleSubject } from './subject.js';
+import { type RoleInput, type RoleName, openRoleSubject } from './subject.js';
 
 /** Returns the command for the example adapter with one piece of its source replaced. */
 function patchedAdapter(

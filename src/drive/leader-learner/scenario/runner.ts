@@ -2,6 +2,7 @@
  * Runs input sequences on a leader or learner, each on a new instance, and caches the outcomes in a
  * prefix tree. Different answers to the same prefix are recorded as nondeterminism.
  */
+
 import { cachedJson } from './scenario.js';
 import type { NodePlacement, RoleInput, RoleOutcome, RoleSubject } from './subject.js';
 

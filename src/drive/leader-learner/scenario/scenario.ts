@@ -6,6 +6,7 @@
  * other nodes. runner.ts runs inputs, trace.ts converts a scenario to a trace and check-scenario.ts
  * checks it. own-replies.ts infers the promises and votes that a colocated node does not show.
  */
+
 import type { Transition } from '../../../../model/synod.js';
 import type { Ballot, Reply, Value } from '../../../../model/types.js';
 import type { DriveAnnouncement } from '../../../trace/wire/wire.js';

@@ -1,4 +1,7 @@
 /** A leader or learner under test: it takes inputs and returns wire messages, wherever it runs. */
+
+import { memoizeByKey } from '../../../base/memoize.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
 import type {
   ColocatedOutAnswer,
   DriveAnnouncement,
@@ -9,19 +12,14 @@ import type {
   DriveRoleOutput,
   HelloAnswer,
 } from '../../../trace/wire/wire.js';
-import { memoizeByKey } from '../../../base/memoize.js';
-import type { ValueKind } from '../../adapter/profiles.js';
 import type { CommandBody, Connection } from '../../adapter/connection.js';
 import { DriverError } from '../../adapter/error.js';
-import { requireRole } from '../../adapter/roles.js';
-import type { DriveProfile } from '../../adapter/profiles.js';
-import { singleRoleProfileOf } from '../../adapter/profiles.js';
-import type { ClientRequest } from '../../../trace/client-request.js';
-import type { Disks } from '../../adapter/temp-folder.js';
-import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
 import { fastQuorumRule } from '../../adapter/fast-quorums.js';
-import type { Factories, SubjectHello } from '../../terms.js';
-import { Terms, withExportedRoles } from '../../terms.js';
+import { type ValueKind, type DriveProfile, singleRoleProfileOf } from '../../adapter/profiles.js';
+import { requireRole } from '../../adapter/roles.js';
+import type { Disks } from '../../adapter/temp-folder.js';
+import { type Factories, type SubjectHello, Terms, withExportedRoles } from '../../terms.js';
+import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
 
 export type RoleName = 'leader' | 'learner';
 

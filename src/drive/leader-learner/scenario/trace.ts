@@ -2,17 +2,22 @@
  * Converts the history of a leader or learner test to the paxos-trace format, so that the trace
  * checker can check it.
  */
+
 import type { Transition } from '../../../../model/synod.js';
-import type { Ballot, PromiseMessage, Reply, Vote } from '../../../../model/types.js';
+import {
+  type Ballot,
+  type PromiseMessage,
+  type Reply,
+  type Vote,
+  PLAIN_NAMES,
+} from '../../../../model/types.js';
 import type { TraceWithNotation } from '../../../check/rules/compile.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
-import type { BallotNumbering } from './ballots.js';
 import { fastQuorumRule, extraFastVotes } from '../../adapter/fast-quorums.js';
+import type { BallotNumbering } from './ballots.js';
 import type { AcceptorReply, NodeAction, OwnReply, Scenario } from './scenario.js';
 import type { RoleName } from './subject.js';
-import type { ValueTable } from './values.js';
-import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
+import { type ValueTable, ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
 
 /**
  * The fixed parameters of a leader or learner test: the role under test, the cluster size and the

@@ -2,12 +2,11 @@
  * Maps values to indexes: x, y, z and any others that the implementation mentions. In Multi-Paxos
  * the index also encodes the slot (model/slots.ts).
  */
+
 import { fastAnyValue } from '../../../../model/synod.js';
-import type { Value } from '../../../../model/types.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
-import type { DriveProfile } from '../../adapter/profiles.js';
-import { driveProfileNamed } from '../../adapter/profiles.js';
+import { type Value, PLAIN_NAMES } from '../../../../model/types.js';
 import { jsonValueKey, formatWireValue } from '../../adapter/module/token-text.js';
+import { type DriveProfile, driveProfileNamed } from '../../adapter/profiles.js';
 
 /**
  * The indexes of the proposed values x, y and z. Clients ask the leader under test for x and later

@@ -1,4 +1,5 @@
 /** A log file that stops growing at a size limit. */
+
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { cleanUpAtExit } from '../../adapter/cleanup.js';
 

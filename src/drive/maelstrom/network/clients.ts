@@ -1,4 +1,5 @@
 /** Numbers each client's requests and matches replies to them. */
+
 import type { Message } from './types.js';
 
 interface Client {

@@ -1,4 +1,5 @@
 /** Reads and compares parts of valid JSON text without rounding its numbers. */
+
 import { parseExactJson, replaceNumbers } from '../../../base/exact-json.js';
 import { splitObjectAt } from '../../../trace/parse/members.js';
 import { canonicalJson } from '../../../trace/wire/values.js';

@@ -1,4 +1,5 @@
 /** The limits that keep a misbehaving node from exhausting memory, disk or time. */
+
 import { count } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NetworkLimits } from './types.js';

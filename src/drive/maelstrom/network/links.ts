@@ -1,4 +1,5 @@
 /** The links between nodes. They apply the link policy and keep the delayed and held messages. */
+
 import { ENTRY_OVERHEAD_BYTES } from './limits.js';
 import type { LinkDecision, LinkPolicy, Message, MessageFate } from './types.js';
 

@@ -1,4 +1,5 @@
 /** Streams message events to a file as JSON lines, and keeps the newest in memory for reports. */
+
 import { CappedFile } from './capped-file.js';
 import { MIB, formatBytes } from './limits.js';
 import type { LoggedMessage, MessageEvent, MessageFate } from './types.js';

@@ -1,6 +1,6 @@
 /** Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`. */
-import { isObject } from '../../../base/objects.js';
-import { isNestedDeeperThan } from '../../../base/objects.js';
+
+import { isObject, isNestedDeeperThan } from '../../../base/objects.js';
 import { memberTexts } from './exact-json.js';
 import type { Message, MessageBody } from './types.js';
 

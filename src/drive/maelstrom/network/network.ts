@@ -1,4 +1,5 @@
 /** Starts and initializes the nodes, and routes messages among nodes, clients and services. */
+
 import { join } from 'node:path';
 import { showText } from '../../../trace/parse/show.js';
 import { Deadline } from '../../adapter/deadline.js';

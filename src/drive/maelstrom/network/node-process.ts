@@ -1,13 +1,16 @@
 /** One process of a node, from its start to its end: lines in, lines out, and limits on both. */
+
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { cleanUpAtExit } from '../../adapter/cleanup.js';
-import type { DriverErrorCode } from '../../adapter/error.js';
-import { DriverError } from '../../adapter/error.js';
+import { type DriverErrorCode, DriverError } from '../../adapter/error.js';
 import { LineBuffer } from '../../adapter/line-buffer.js';
 import { StderrTail, describeExit, describeSpawnError } from '../../adapter/process-failure.js';
-import type { ProcessGroup } from '../../adapter/process-group.js';
-import { killMarkedProcesses, startProcessGroup } from '../../adapter/process-group.js';
+import {
+  type ProcessGroup,
+  killMarkedProcesses,
+  startProcessGroup,
+} from '../../adapter/process-group.js';
 import { FloodMeter, formatBytes } from './limits.js';
 import type { NetworkLimits } from './types.js';
 

@@ -1,9 +1,16 @@
 /** Maelstrom's built-in services: `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. */
+
 import { randomNumbers } from '../../../base/random.js';
 import { memberTexts, valueIdentity } from './exact-json.js';
 import { ENTRY_OVERHEAD_BYTES } from './limits.js';
-import type { Operation, Outcome, Store, StoredValue } from './stores.js';
-import { LastWriteWinsStore, SequentialStore } from './stores.js';
+import {
+  type Operation,
+  type Outcome,
+  type Store,
+  type StoredValue,
+  LastWriteWinsStore,
+  SequentialStore,
+} from './stores.js';
 import type { Message } from './types.js';
 
 const TIMESTAMP_ORACLE = 'lin-tso';

@@ -2,8 +2,8 @@
  * The stores behind the key-value services. They differ only in the state that a request may see.
  * Keys are the results of `valueIdentity`.
  */
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
+
+import { type RandomNumbers, randomBelow } from '../../../base/random.js';
 
 export interface StoredValue {
   /** The JSON as it was written. */

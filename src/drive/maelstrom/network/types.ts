@@ -3,6 +3,7 @@
  * the built-in services. It knows nothing of workloads or fault plans. `createNetwork` (network.ts)
  * implements it, and `MessageLog` (message-log.ts) stores its messages.
  */
+
 import type { DriverError } from '../../adapter/error.js';
 
 /** A parsed message body. Integers above 2^53 are rounded here, but not in the relayed text. */

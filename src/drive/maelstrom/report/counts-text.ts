@@ -1,4 +1,5 @@
 /** The part of the text report that counts operations: overall, and after each fault healed. */
+
 import { count, plural } from '../../../base/base.js';
 import { labelledLines } from '../../../report/text/drive-layout.js';
 import { indent } from '../../../report/text/lines.js';

@@ -2,6 +2,7 @@
  * Says in plain words why the operations of a violation fit no order. The checker has already
  * established that; this file only recognizes the common patterns and states facts about them.
  */
+
 import type { MaelstromOperation, MaelstromViolation } from '../types.js';
 import {
   formatDuration,

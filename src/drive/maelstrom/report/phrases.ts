@@ -1,4 +1,5 @@
 /** The wording of times, operations and counts that the text report and the timeline share. */
+
 import { count } from '../../../base/base.js';
 import { truncateText } from '../../../base/truncate-text.js';
 import type { MaelstromFault, MaelstromOperation, OperationCounts } from '../types.js';

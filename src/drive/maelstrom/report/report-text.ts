@@ -1,10 +1,12 @@
 /** The text report of `paxcheck drive --maelstrom`. */
+
 import { relative } from 'node:path';
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import { formatCommand } from '../../../base/shell.js';
-import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import {
+  type DriveTextOptions,
+  type LabelledDetail,
   formatDetail,
   formatHeadline,
   labelledLines,

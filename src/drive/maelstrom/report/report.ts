@@ -1,10 +1,9 @@
 /** Turns the result of a Maelstrom test into the report that `--json` prints. */
+
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
-import type { CommonReport } from '../../common-report.js';
-import { composeCommonReport } from '../../common-report.js';
-import type { SuiteEvidence } from '../../verdict.js';
-import { impactsBehind } from '../../verdict.js';
+import { type CommonReport, composeCommonReport } from '../../common-report.js';
+import { type SuiteEvidence, impactsBehind } from '../../verdict.js';
 import type { MaelstromResult } from '../types.js';
 import { explainViolation } from './explain.js';
 

@@ -1,4 +1,5 @@
 /** Converts a Maelstrom report to the report that the CI formats, HTML and badges render. */
+
 import { LINEARIZABILITY_RULE, ruleNamed } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
 import type {
@@ -8,7 +9,6 @@ import type {
 } from '../../../report/formats/subject-report.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import { toPrintable } from '../../../trace/parse/show.js';
-import type { MaelstromReport } from './report.js';
 import {
   SEED_NOTE,
   describeMaelstromReport,
@@ -18,6 +18,7 @@ import {
   scopeNote,
   violationTitle,
 } from './report-text.js';
+import type { MaelstromReport } from './report.js';
 import { TIMELINE_STYLE, renderTimeline } from './timeline.js';
 import { describeViolation } from './violation-text.js';
 

@@ -1,8 +1,8 @@
 /** Draws a violation for the HTML report: its operations, faults and messages on one time axis. */
-import { arrowPath } from '../../../report/html/arrow.js';
-import type { Html } from '../../../report/html/html.js';
-import { html } from '../../../report/html/html.js';
+
 import { truncateText } from '../../../base/truncate-text.js';
+import { arrowPath } from '../../../report/html/arrow.js';
+import { type Html, html } from '../../../report/html/html.js';
 import type { MaelstromMessage, MaelstromOperation, MaelstromViolation } from '../types.js';
 import { explainViolation } from './explain.js';
 import { formatOutcome, formatPeriod, formatRequest, formatTime } from './phrases.js';

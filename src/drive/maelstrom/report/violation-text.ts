@@ -1,11 +1,11 @@
 /** The part of the text report that shows a violation: operations, faults and messages. */
+
 import { count } from '../../../base/base.js';
 import { truncateText } from '../../../base/truncate-text.js';
 import { indent } from '../../../report/text/lines.js';
 import { integerField, isClient } from '../suspect-messages.js';
 import type { MaelstromMessage, MaelstromViolation } from '../types.js';
-import type { Explanation } from './explain.js';
-import { explainViolation } from './explain.js';
+import { type Explanation, explainViolation } from './explain.js';
 import { alignColumns, formatOutcome, formatPeriod, formatRequest, formatTime } from './phrases.js';
 
 /** The number of ordinary messages between nodes that the report shows without `verbose`. */

@@ -1,4 +1,5 @@
 /** The coverage rows of a node model. step-counter.ts and view-counter.ts count into them. */
+
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
 import { literalOf, typeNameOf } from '../../../../model/nodes/text.js';

@@ -1,12 +1,12 @@
 /** Counts coverage one step at a time, for a frontier that holds the states themselves. */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import { literalOf, typeNameOf } from '../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
-import type { Coverage, CoverageRow } from './coverage.js';
-import { sumCoverage } from './coverage.js';
+import { type Coverage, type CoverageRow, sumCoverage } from './coverage.js';
 import { NodeTally } from './node-tally.js';
 
 export interface StepCounter<S, A> {

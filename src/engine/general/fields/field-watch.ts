@@ -3,14 +3,14 @@
  * can make an invariant vacuous or a node deaf. The fields of every state are recorded, so a rare
  * field causes no warning. Watching reads is slow, so only a sample of calls is repeated for it.
  */
+
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import { localSteps } from '../../../../model/nodes/local-steps.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
 import type { ProtocolProperty, ProtocolStep } from '../../../../model/protocol.js';
 import { evaluate } from '../properties.js';
 import type { FieldRead, FieldUse } from './missing-fields.js';
-import type { Place } from './place.js';
-import { ENTRY, isContainer, isIdentifier, isRecord, Places } from './place.js';
+import { type Place, ENTRY, isContainer, isIdentifier, isRecord, Places } from './place.js';
 
 export interface FieldOptions {
   /** Whether the result lists the absent fields that the model reads. Default: false. */

@@ -1,4 +1,5 @@
 /** Decides, from what all threads saw, which reads of an absent field are slips in the model. */
+
 import { ENTRY } from './place.js';
 
 export interface FieldRead {

@@ -2,6 +2,7 @@
  * A *place* is a path into a model's data, such as `nodes.acceptors.*.vote`. All items of a list,
  * and all entries of a dictionary keyed by node, ballot or slot, share the place `*`.
  */
+
 import { isObjectLiteral } from '../../../../model/nodes/text.js';
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -1,4 +1,5 @@
 /** Feeds a `FieldWatch` from a frontier that holds the states themselves. */
+
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';

@@ -1,4 +1,5 @@
 /** Numbers the results of handlers. A step that reads its inbox has many calls but few results. */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import type { Effect } from '../../../../model/nodes/local-steps.js';
 import { isFifo } from '../../../../model/nodes/network.js';

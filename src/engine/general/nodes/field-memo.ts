@@ -3,7 +3,9 @@
  * search, and most renamings, have a new combination of local states but not of those fields.
  * field-memo.test.ts compares the results with those of the plain search.
  */
+
 import { isRecord } from '../fields/place.js';
+import { ABSENT } from '../tables.js';
 import {
   COLUMN_SHIFT,
   FIELD_SHIFT,
@@ -13,9 +15,7 @@ import {
   wholeOf,
 } from './inputs.js';
 import { LazyLocals } from './lazy-locals.js';
-import { ReadTree } from './read-tree.js';
-import type { NumberedInputs } from './read-tree.js';
-import { ABSENT } from '../tables.js';
+import { ReadTree, type NumberedInputs } from './read-tree.js';
 import type { ValueIds } from './values.js';
 
 /** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */

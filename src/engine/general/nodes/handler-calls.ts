@@ -2,24 +2,23 @@
  * Memoises the calls of a node model's handlers. `receive` runs once for a local state and a message.
  * A step runs once for a local state, and again for each inbox only if it reads the inbox.
  */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import {
   receiveEffects,
   restartEffects,
   stepEffects,
+  type Effect,
 } from '../../../../model/nodes/local-steps.js';
-import type { Effect } from '../../../../model/nodes/local-steps.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
 import { literalOf } from '../../../../model/nodes/text.js';
 import type { NodeEnvelope } from '../../../../model/nodes/types.js';
 import { quoteState } from '../plain-data.js';
 import { notDeterministic } from '../properties.js';
-import { EffectLists } from './effects.js';
-import type { NumberedEffect } from './effects.js';
-import { EMPTY_INBOX } from './inboxes.js';
-import type { InboxIds } from './inboxes.js';
-import type { CallLog, RecordedCall } from './orders/recorded-call.js';
 import { ABSENT, IntList, PairMap } from '../tables.js';
+import { EffectLists, type NumberedEffect } from './effects.js';
+import { EMPTY_INBOX, type InboxIds } from './inboxes.js';
+import type { CallLog, RecordedCall } from './orders/recorded-call.js';
 import type { ValueIds } from './values.js';
 
 /** One handler of one node. After the local state, it may read an inbox or an envelope. */

@@ -1,12 +1,11 @@
 /** Numbers the inboxes of a node model. An inbox is a shorter inbox followed by one envelope. */
-import { keepsOneCopy, withEnvelope } from '../../../../model/nodes/network.js';
-import type { Inbox } from '../../../../model/nodes/network.js';
+
+import { keepsOneCopy, withEnvelope, type Inbox } from '../../../../model/nodes/network.js';
 import type { NodeAction, NodeEnvelope, NodeNetwork } from '../../../../model/nodes/types.js';
-import { hashOfPair, hashOfText } from '../fingerprint.js';
-import type { Hash } from '../fingerprint.js';
+import { hashOfPair, hashOfText, type Hash } from '../fingerprint.js';
 import { canonicalText } from '../plain-data.js';
-import type { Argument } from './orders/recorded-call.js';
 import { ABSENT, IntList, PairMap, RowMap } from '../tables.js';
+import type { Argument } from './orders/recorded-call.js';
 import { refuseMutation, ValueIds } from './values.js';
 
 export const EMPTY_INBOX = 0;

@@ -3,6 +3,7 @@
  * the records compute every field that this answer depends on. lazy-records.test.ts tries each way
  * of reading a state in each kind of search.
  */
+
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { ProtocolProperty, ProtocolStep } from '../../../../model/protocol.js';

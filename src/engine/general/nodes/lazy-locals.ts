@@ -2,6 +2,7 @@
  * Turns local states into lazy records, to tell which of their fields a property reads. No getter sees
  * that a field is absent, so the list of keys always counts as read.
  */
+
 import type { Fields } from '../fields/place.js';
 import { LazyRecord } from './lazy-records.js';
 

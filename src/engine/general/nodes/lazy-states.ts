@@ -1,7 +1,7 @@
 /** Builds the arguments of properties, whose parts are fetched only when they are read. */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
-import { LazyRecord } from './lazy-records.js';
-import type { Field } from './lazy-records.js';
+import { LazyRecord, type Field } from './lazy-records.js';
 
 /** Nodes and groups are given by their indices in the cluster. */
 interface StateReader<C> {

@@ -3,6 +3,7 @@
  * values so far must read the same input next, or return the same answer. Its evaluations therefore
  * form a decision tree, and no declaration of what it reads has to be trusted.
  */
+
 import { notDeterministic } from '../properties.js';
 import { ABSENT, IntList, PairMap } from '../tables.js';
 

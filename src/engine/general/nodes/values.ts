@@ -1,6 +1,6 @@
 /** Numbers the local states and messages of a node model, and detects code that modifies them. */
-import { hashOfText } from '../fingerprint.js';
-import type { Hash } from '../fingerprint.js';
+
+import { hashOfText, type Hash } from '../fingerprint.js';
 import { ModelError } from '../model-error.js';
 import {
   canonicalText,
@@ -11,8 +11,7 @@ import {
   quoteText,
 } from '../plain-data.js';
 import type { Argument, Part } from './orders/recorded-call.js';
-import { isUnchanged, snapshotOf } from './snapshot.js';
-import type { Snapshot } from './snapshot.js';
+import { isUnchanged, snapshotOf, type Snapshot } from './snapshot.js';
 
 /** Bounds the memory for snapshots. The earliest values are checked most often. */
 const MAX_SNAPSHOTS = 1 << 14;

@@ -2,9 +2,11 @@
  * The coverage of a memoised search. The search only counts how often it expands each view, and
  * this file multiplies those counts by the view's moves.
  */
+
+import { type Coverage, sumCoverage } from '../coverage/coverage.js';
 import { ABSENT } from '../tables.js';
-import type { Views } from './views.js';
 import {
+  type Views,
   COVERAGE_ROW,
   CRASH_EXPANSIONS,
   CRASHES,
@@ -18,8 +20,6 @@ import {
   TARGET,
   VIEW_WIDTH,
 } from './views.js';
-import type { Coverage } from '../coverage/coverage.js';
-import { sumCoverage } from '../coverage/coverage.js';
 
 function countMoves(views: Views, view: number, listColumn: number, countColumn: number): void {
   const table = views.table.items;

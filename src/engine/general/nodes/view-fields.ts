@@ -2,6 +2,7 @@
  * Shows a `FieldWatch` the states of a memoised search, so that it can find reads of missing fields.
  * It takes them from the search's tables, which hold each local state and message only once.
  */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
@@ -10,8 +11,7 @@ import type { ProtocolProperty } from '../../../../model/protocol.js';
 import { FieldWatch } from '../fields/field-watch.js';
 import type { FieldUse } from '../fields/missing-fields.js';
 import { ABSENT } from '../tables.js';
-import type { Views } from './views.js';
-import { CRASHES, INBOX, LOCAL, MOVES, OWNER, TARGET, VIEW_WIDTH } from './views.js';
+import { type Views, CRASHES, INBOX, LOCAL, MOVES, OWNER, TARGET, VIEW_WIDTH } from './views.js';
 
 export class ViewFields {
   private readonly watch: FieldWatch<ClusterState, NodeAction<unknown>>;

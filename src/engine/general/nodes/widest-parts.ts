@@ -1,4 +1,5 @@
 /** Finds what makes a node model large, from the values that a search has numbered. */
+
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import { typeNameOf } from '../../../../model/nodes/text.js';
 import { isRecord } from '../fields/place.js';

@@ -1,23 +1,19 @@
 /** Seeded random runs of any protocol, for models that are too large to search. */
+
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
-import type { Coverage } from '../coverage/coverage.js';
-import { sumCoverage } from '../coverage/coverage.js';
-import { Swarm } from './swarm.js';
-import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
-import { runWalks } from './walk-loop.js';
-import { NodeWalker } from '../nodes/random/node-walker.js';
-import type { Walker } from './walker.js';
-import { StateWalker } from './walker.js';
+import { type RandomNumbers, randomBelow } from '../../../base/random.js';
+import { type Coverage, sumCoverage } from '../coverage/coverage.js';
+import type { FieldOptions } from '../fields/field-watch.js';
+import { type MissingField, missingFieldsOf } from '../fields/missing-fields.js';
 import type { FailureListener } from '../model-error.js';
+import { NodeWalker } from '../nodes/random/node-walker.js';
 import { Findings } from '../properties.js';
 import type { ProtocolPropertyResult } from '../types.js';
-import type { FieldOptions } from '../fields/field-watch.js';
-import type { MissingField } from '../fields/missing-fields.js';
-import { missingFieldsOf } from '../fields/missing-fields.js';
+import { Swarm } from './swarm.js';
+import { type Stepper, type WalkCounts, type WalkOptions, runWalks } from './walk-loop.js';
+import { type Walker, StateWalker } from './walker.js';
 
 export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   /** `unsafe` or `inconclusive`, because random runs cannot show that an invariant holds. */

@@ -3,6 +3,7 @@
  * ballot at once, and so repeat a few short runs that decide nothing. Every weight is positive, so
  * every run remains possible.
  */
+
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';

@@ -3,8 +3,8 @@
  * to one representation of states: walk/tabulated-stepper.ts, walk/model-stepper.ts or
  * general/random/random-walk.ts.
  */
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomNumbers } from '../../../base/random.js';
+
+import { type RandomNumbers, randomNumbers } from '../../../base/random.js';
 import type { StopReason } from '../../search-limits.js';
 import { Pacer } from '../pacer.js';
 

@@ -1,4 +1,5 @@
 /** The interface between random runs and a representation of states, and its plainest form. */
+
 import type { Protocol } from '../../../../model/protocol.js';
 import type { RandomNumbers } from '../../../base/random.js';
 import type { FieldOptions } from '../fields/field-watch.js';

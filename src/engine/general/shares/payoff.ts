@@ -1,4 +1,5 @@
 /** Predicts from the progress of a search on one thread whether more threads would shorten it. */
+
 import type { SearchProgress } from './tasks.js';
 
 /** The time that a worker needs to load the model and reach full speed. */

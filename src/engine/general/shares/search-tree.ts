@@ -1,4 +1,5 @@
 /** Records the step by which a thread first reached each of its states. */
+
 import { IntList } from '../tables.js';
 
 const CHUNK_BITS = 12;

@@ -5,12 +5,11 @@ import type { Protocol } from '../../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import { sampleOf } from '../../../testing/sample.js';
 import { commitNodes, paxosNodes } from '../../../tools/bench/peers/node-models.js';
-import { RowQueue } from '../tables.js';
-import type { ProtocolOptions } from '../protocol.js';
-import { exploreProtocol } from '../protocol.js';
 import { exploreNaively } from '../../reference-explorer.js';
 import { interleavedHelpers } from '../../testing/interleaved-helpers.js';
 import { canonicalText } from '../plain-data.js';
+import { type ProtocolOptions, exploreProtocol } from '../protocol.js';
+import { RowQueue } from '../tables.js';
 import { NeedsOneThread } from './tasks.js';
 
 const SEEDS = [1, 2, 3, 4, 5, 6];

@@ -1,9 +1,10 @@
 /** The messages between the search (../search.ts) and the share of each thread. */
+
 import type { Coverage } from '../coverage/coverage.js';
+import type { FieldUse } from '../fields/missing-fields.js';
 import type { OrderFindings, SharedValue } from '../frontier.js';
 import type { Unresolved } from '../recovery-queue.js';
 import type { StepPaths } from './search-tree.js';
-import type { FieldUse } from '../fields/missing-fields.js';
 
 /** The values of `ExpandTask.signal`. After `PAUSE` the search continues, and after `STOP` it ends. */
 export const RUN = 0;

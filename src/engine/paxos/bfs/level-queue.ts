@@ -2,8 +2,8 @@
  * The breadth-first queue: packed states stored contiguously, level by level. Expanded levels are
  * either freed or retained for counterexample reconstruction.
  */
-import type { Allocate } from './visited.js';
-import { StateTable } from './visited.js';
+
+import { type Allocate, StateTable } from './visited.js';
 
 const MIN_CHUNK_STATES = 1 << 8;
 const MAX_CHUNK_STATES = 1 << 16;

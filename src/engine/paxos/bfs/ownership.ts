@@ -2,6 +2,7 @@
  * Assigns each state, by its hash, to one partition of the multi-threaded search. Each thread
  * stores and expands the states of one partition.
  */
+
 import type { StateLayout } from '../space/layout.js';
 import { hashPair } from './visited-segment.js';
 import type { Allocate } from './visited.js';

@@ -6,18 +6,18 @@
  * its predecessor's packed words. space/successors.ts is the simple version; search.slow.test.ts
  * compares the search with the reference implementation.
  */
+
+import type { CurrentState, PropertyMonitor } from '../invariants/property-monitor.js';
+import { BlockTransitions } from '../space/block-transitions.js';
 import { blockOf, offsetsToEntries, rowOffsetInBlock } from '../space/blocks.js';
 import { deliverableInputs, lowestBit } from '../space/inputs.js';
-import { enabledLearnInputs } from '../space/learning.js';
 import { LEVEL_SHIFT, STATE_MASK, packState, unpackState } from '../space/layout.js';
-import { LevelQueue, filterStatesInLevel } from './level-queue.js';
-import { BlockTransitions } from '../space/block-transitions.js';
-import { RecentStateCache } from './recent-cache.js';
-import type { PartitionConfig } from './ownership.js';
-import { ownerOf, ownershipMaskOf } from './ownership.js';
+import { enabledLearnInputs } from '../space/learning.js';
 import type { StateSpace } from '../space/space.js';
+import { LevelQueue, filterStatesInLevel } from './level-queue.js';
+import { type PartitionConfig, ownerOf, ownershipMaskOf } from './ownership.js';
+import { RecentStateCache } from './recent-cache.js';
 import { StateTable } from './visited.js';
-import type { CurrentState, PropertyMonitor } from '../invariants/property-monitor.js';
 
 /** The number of states inserted into the visited set at once. */
 const BATCH_STATES = 512;

@@ -4,12 +4,11 @@ import { synodWith } from '../../../../model/mutants/mutant.js';
 import { LEGITIMATE_VARIANTS, MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
 import { PROPERTIES, propertyNamed } from '../../../../model/properties/invariants.js';
 import { grid, flexible } from '../../../../model/quorum.js';
-import type { Cluster, Synod } from '../../../../model/synod.js';
-import { synod } from '../../../../model/synod.js';
+import { type Cluster, type Synod, synod } from '../../../../model/synod.js';
+import { explore as exploreReference } from '../../reference-explorer.js';
 import { explore } from '../engine.js';
 import { renameAcceptor } from '../space/rename.js';
 import { permutations } from '../space/symmetry.js';
-import { explore as exploreReference } from '../../reference-explorer.js';
 
 const NO_SYMMETRY = { properties: [], symmetry: 'none', exhaust: true } as const;
 const FULL_SYMMETRY = { properties: [], symmetry: 'full', exhaust: true } as const;

@@ -7,18 +7,17 @@
  * linear in the number of transitions, and memory in the number of states. search.slow.test.ts compares
  * counts, depth and counterexample lengths with the reference implementation.
  */
-import type { StopReason, SearchLimits } from '../../search-limits.js';
+
 import type { Property } from '../../../../model/properties/properties.js';
 import type { Action } from '../../../../model/synod.js';
-import type { PartitionGroup, PartitionStatus } from './rounds.js';
-import { SinglePartitionGroup } from './rounds.js';
-import { MAX_TAG } from '../space/layout.js';
-import { Partition } from './partition.js';
-import type { PartitionConfig } from './ownership.js';
-import type { StateSpace } from '../space/space.js';
-import { canonicalKeyOf } from '../space/space.js';
+import type { StopReason, SearchLimits } from '../../search-limits.js';
 import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
+import { MAX_TAG } from '../space/layout.js';
+import { type StateSpace, canonicalKeyOf } from '../space/space.js';
 import type { LevelFilter } from './level-queue.js';
+import type { PartitionConfig } from './ownership.js';
+import { Partition } from './partition.js';
+import { type PartitionGroup, type PartitionStatus, SinglePartitionGroup } from './rounds.js';
 
 /** The state in which an invariant was first violated, or a reachability property first held. */
 export interface SearchFinding {

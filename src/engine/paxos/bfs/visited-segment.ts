@@ -1,4 +1,5 @@
 /** Hashing and rehashing for the segments of the visited set (see visited.ts). */
+
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 
 /**

@@ -11,9 +11,10 @@
  * can then treat slots of other levels as free, so it stays as small as the largest level and
  * mostly fits into the CPU caches. visited.test.ts compares the table with a Map.
  */
+
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
-import type { Segment } from './visited-segment.js';
 import {
+  type Segment,
   HASH_RANGE,
   hashOf,
   hashPair,

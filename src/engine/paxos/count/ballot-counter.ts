@@ -2,15 +2,14 @@
  * Counts states ballot by ballot, recursing over the messages that each ballot's leader may send.
  * Branches that agree on the lower ballots share the work for those ballots.
  */
+
 import { sizeOf } from '../../../../model/quorum.js';
 import type { StateCheck } from '../invariants/invariants.js';
 import { lowestBit } from '../space/inputs.js';
 import type { StateSpace } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
-import { MultisetCounts, createStageBrancher } from './multiset-counts.js';
-import type { CycleLengths } from './multiset-counts.js';
-import type { ProposalOracle } from './proposal-oracle.js';
-import { UncountableError } from './proposal-oracle.js';
+import { MultisetCounts, createStageBrancher, type CycleLengths } from './multiset-counts.js';
+import { type ProposalOracle, UncountableError } from './proposal-oracle.js';
 
 export interface CountTotals {
   /** A histogram of states by the number of messages sent. */

@@ -4,9 +4,9 @@
  * called a stage. The states that can occur before a stage are grouped into classes that behave
  * identically from then on.
  */
+
 import type { MachineTable } from '../space/acceptor-table.js';
-import type { InputAlphabet } from '../space/inputs.js';
-import { lowestBit } from '../space/inputs.js';
+import { type InputAlphabet, lowestBit } from '../space/inputs.js';
 import type { LeaderTable } from '../space/leader-table.js';
 
 /**

@@ -7,11 +7,15 @@ import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
 import { propertyNamed } from '../../../../model/properties/invariants.js';
 import { flexible, grid, majorities } from '../../../../model/quorum.js';
 import { register } from '../../../../model/register.js';
-import type { Synod } from '../../../../model/synod.js';
-import { synod } from '../../../../model/synod.js';
-import type { Exploration, ExploreOptions } from '../engine.js';
-import { buildExploration, explore, planExploration } from '../engine.js';
+import { type Synod, synod } from '../../../../model/synod.js';
 import { runToCompletion } from '../../search-limits.js';
+import {
+  type Exploration,
+  type ExploreOptions,
+  buildExploration,
+  explore,
+  planExploration,
+} from '../engine.js';
 import { planSweepLayout } from '../sweep/sweep-layout.js';
 import { Sweep } from '../sweep/sweep.js';
 import { countStates } from './count.js';

@@ -13,24 +13,29 @@
  * made, and whatever is settled stays settled. If any check fails, counting gives up and the space
  * is swept or searched. count.slow.test.ts requires the same results from all three strategies.
  */
-import { disjointQuorums } from '../../../../model/quorum.js';
+
 import { FreshBallotDecides } from '../../../../model/properties/possibility.js';
 import type { Property } from '../../../../model/properties/properties.js';
-import type { StateCheck } from '../invariants/invariants.js';
-import { ALWAYS_HOLDS, createStateCheck, isInCombinedCheck } from '../invariants/invariants.js';
-import { MAX_DEGREE } from '../bfs/partition.js';
-import type { StrategyOutcome, SearchFinding, SearchGoal } from '../bfs/search.js';
+import { disjointQuorums } from '../../../../model/quorum.js';
 import type { Progress } from '../../search-limits.js';
-import { sumArrays } from '../bfs/search.js';
-import type { StateSpace } from '../space/space.js';
-import { canonicalKeyOf } from '../space/space.js';
-import type { BallotOrder } from './ballot-order.js';
-import { buildBallotOrder } from './ballot-order.js';
-import type { CycleType } from './cycles.js';
-import { cycleTypes } from './cycles.js';
+import { MAX_DEGREE } from '../bfs/partition.js';
+import {
+  type StrategyOutcome,
+  type SearchFinding,
+  type SearchGoal,
+  sumArrays,
+} from '../bfs/search.js';
+import {
+  type StateCheck,
+  ALWAYS_HOLDS,
+  createStateCheck,
+  isInCombinedCheck,
+} from '../invariants/invariants.js';
+import { type StateSpace, canonicalKeyOf } from '../space/space.js';
+import { type ClaimWork, type CountTotals, BallotCounter } from './ballot-counter.js';
+import { type BallotOrder, buildBallotOrder } from './ballot-order.js';
+import { type CycleType, cycleTypes } from './cycles.js';
 import { ProposalOracle, UncountableError } from './proposal-oracle.js';
-import type { ClaimWork, CountTotals } from './ballot-counter.js';
-import { BallotCounter } from './ballot-counter.js';
 
 /**
  * Counts the states of the space, yielding periodically. Returns null if they cannot be counted

@@ -5,8 +5,8 @@
  * proposal is safe, because a quorum rules out every other value in lower ballots. Both conditions
  * are checked only for combinations of promises that occur, and a failure throws UncountableError.
  */
-import { bitsInQuorum } from '../invariants/masks.js';
-import type { MaskCombiner } from '../invariants/masks.js';
+
+import { bitsInQuorum, type MaskCombiner } from '../invariants/masks.js';
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { StateSpace } from '../space/space.js';
 

@@ -4,14 +4,19 @@
  * were visited one level lower and really lead to the state. The smallest remaining predecessor is
  * chosen, so the path does not depend on the search order.
  */
+
 import { combinationsOf } from '../../../../model/util/lists.js';
+import type { LevelFilter } from '../bfs/level-queue.js';
+import { isKeyGreater } from '../invariants/property-monitor.js';
 import { blockOf, rowOffsetInBlock, entryRange, representativeRow } from '../space/blocks.js';
 import { deliverableInputs, lowestBit } from '../space/inputs.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  canonicalKeyOf,
+  stateFromKey,
+} from '../space/space.js';
 import { successorsOf } from '../space/successors.js';
-import type { TabulatedState, StateSpace } from '../space/space.js';
-import { canonicalKeyOf, stateFromKey } from '../space/space.js';
-import { isKeyGreater } from '../invariants/property-monitor.js';
-import type { LevelFilter } from '../bfs/level-queue.js';
 
 /**
  * Returns the packed states on a shortest path to the state `key`, which is in breadth-first level

@@ -1,8 +1,7 @@
 /** Reorders the independent actions of a run so that it is easier to read. */
-import type { Action, Synod } from '../../../../model/synod.js';
-import { blockers } from '../../../../model/synod.js';
-import type { Run } from './run.js';
-import { replayActions } from './run.js';
+
+import { type Action, type Synod, blockers } from '../../../../model/synod.js';
+import { type Run, replayActions } from './run.js';
 
 /**
  * Returns whether `laterAction` depends on `earlierAction`, so that the two must not be swapped.

@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { propertyNamed } from '../../../../model/properties/invariants.js';
+import { smallestBounds } from '../../../../model/mutants/known-lengths.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
-import { smallestBounds } from '../../../../model/mutants/known-lengths.js';
-import type { Cluster, Synod } from '../../../../model/synod.js';
-import { blockers, initialCluster, synod, take } from '../../../../model/synod.js';
+import { propertyNamed } from '../../../../model/properties/invariants.js';
+import {
+  type Cluster,
+  type Synod,
+  blockers,
+  initialCluster,
+  synod,
+  take,
+} from '../../../../model/synod.js';
 import { explore } from '../engine.js';
 
 /**

@@ -2,14 +2,19 @@
  * Builds the run that leads to a violation or witness found by the search, undoing symmetry
  * reduction. Also replays lists of actions in the model.
  */
-import type { Action, Cluster, Transition } from '../../../../model/synod.js';
-import { take } from '../../../../model/synod.js';
+
+import { type Action, type Cluster, type Transition, take } from '../../../../model/synod.js';
 import type { LevelFilter } from '../bfs/level-queue.js';
-import { deliverableInputs } from '../space/inputs.js';
-import { successorsOf } from '../space/successors.js';
 import type { SearchFinding } from '../bfs/search.js';
-import type { TabulatedState, StateSpace } from '../space/space.js';
-import { inputAction, decodeCluster, canonicalKeyOf } from '../space/space.js';
+import { deliverableInputs } from '../space/inputs.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  inputAction,
+  decodeCluster,
+  canonicalKeyOf,
+} from '../space/space.js';
+import { successorsOf } from '../space/successors.js';
 import { reconstructPath } from './reconstruct.js';
 
 /** A start state and the transitions taken from it. */

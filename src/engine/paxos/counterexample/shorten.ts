@@ -1,7 +1,7 @@
 /** Shortens a counterexample by removing the actions that it does not need. */
+
 import type { StateInvariant, StepInvariant } from '../../../../model/properties/properties.js';
-import type { Action, Cluster, Synod } from '../../../../model/synod.js';
-import { blockers, take } from '../../../../model/synod.js';
+import { type Action, type Cluster, type Synod, blockers, take } from '../../../../model/synod.js';
 import { minimizeList } from '../../../base/minimize.js';
 
 type Invariant = StateInvariant | StepInvariant;

@@ -3,6 +3,7 @@
  * identify a state by its JSON text and call each step once, so a step must be a pure function of
  * plain data.
  */
+
 import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
 import type { Reply } from '../../../../model/types.js';
 import { ModelError } from '../../general/model-error.js';

@@ -2,6 +2,7 @@
  * Verifies the `symmetric` declaration of a custom property. Under symmetry reduction one state
  * stands for all its permutations, so the property is evaluated on each of them.
  */
+
 import type { Property } from '../../../../model/properties/properties.js';
 import type { Acceptor, Cluster, Synod } from '../../../../model/synod.js';
 import type { Value } from '../../../../model/types.js';

@@ -4,11 +4,11 @@
  * acceptor's state, so results are cached. invariants.slow.test.ts compares the check with the
  * model's definition.
  */
+
 import { liveSets } from '../../../../model/properties/possibility.js';
 import { membersOf } from '../../../../model/quorum.js';
 import { slotsOf } from '../../../../model/slots.js';
-import type { InputAlphabet } from '../space/inputs.js';
-import { lowestBit, slotMask } from '../space/inputs.js';
+import { type InputAlphabet, lowestBit, slotMask } from '../space/inputs.js';
 import type { StateSpace } from '../space/space.js';
 import { chosenProposalsReader, chosenValuesReader } from './quorum-readers.js';
 

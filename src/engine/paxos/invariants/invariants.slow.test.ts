@@ -1,16 +1,28 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
-import { propertiesOf } from '../../../../model/properties/invariants.js';
-import type { ProposalContext } from '../../../../model/leader.js';
-import { referenceLeader } from '../../../../model/leader.js';
-import { synodWith } from '../../../../model/mutants/mutant.js';
+import { type ProposalContext, referenceLeader } from '../../../../model/leader.js';
 import { logMutantNamed, logWith } from '../../../../model/mutants/log-mutants.js';
+import { synodWith } from '../../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
+import { propertiesOf } from '../../../../model/properties/invariants.js';
 import { flexible, grid, setsOfSize } from '../../../../model/quorum.js';
-import type { Cluster, Synod } from '../../../../model/synod.js';
-import { initialCluster, successors, synod } from '../../../../model/synod.js';
+import {
+  type Cluster,
+  type Synod,
+  initialCluster,
+  successors,
+  synod,
+} from '../../../../model/synod.js';
 import type { Reply } from '../../../../model/types.js';
+import { blockOf, firstEntry, rowOffsetInBlock } from '../space/blocks.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  decodeCluster,
+  encodeCluster,
+  buildStateSpace,
+} from '../space/space.js';
 import {
   createCombinedCheck,
   createStateCheck,
@@ -19,9 +31,6 @@ import {
   createAcceptorMasks,
 } from './invariants.js';
 import { bitsInAtLeast, bitsInListedQuorum } from './masks.js';
-import { blockOf, firstEntry, rowOffsetInBlock } from '../space/blocks.js';
-import type { TabulatedState, StateSpace } from '../space/space.js';
-import { decodeCluster, encodeCluster, buildStateSpace } from '../space/space.js';
 
 function* allStates(protocol: Synod): Generator<Cluster> {
   const visitedKeys = new Set([JSON.stringify(initialCluster(protocol))]);

@@ -4,18 +4,28 @@
  * quorum and with OR across quorums. invariants.slow.test.ts compares every check, state by state,
  * with its definition in model/properties/invariants.ts.
  */
+
+import { referenceLearner } from '../../../../model/learner.js';
+import { modelProfileOf } from '../../../../model/profiles.js';
 import { propertiesOf } from '../../../../model/properties/invariants.js';
 import { FreshBallotDecides } from '../../../../model/properties/possibility.js';
 import type { Property } from '../../../../model/properties/properties.js';
-import { referenceLearner } from '../../../../model/learner.js';
-import { modelProfileOf } from '../../../../model/profiles.js';
 import { disjointQuorums } from '../../../../model/quorum.js';
 import { registerLearner } from '../../../../model/register.js';
 import { slotsOf } from '../../../../model/slots.js';
 import type { Cluster, Synod } from '../../../../model/synod.js';
+import { memoizeByKey } from '../../../base/memoize.js';
+import { deliverableInputs, hasOneValuePerBallot, slotMask } from '../space/inputs.js';
+import { type StateSpace, decodeCluster } from '../space/space.js';
 import { createFreshBallotCheck, isHighestBallotUnused } from './fresh-ballot.js';
-import type { AcceptorMasks, MaskCheck } from './masks.js';
-import { castVotesReader, bitsInAnyAcceptor, memoizeByMask, createVotesToValues } from './masks.js';
+import {
+  type AcceptorMasks,
+  type MaskCheck,
+  castVotesReader,
+  bitsInAnyAcceptor,
+  memoizeByMask,
+  createVotesToValues,
+} from './masks.js';
 import {
   chosenProposalsReader,
   chosenValuesReader,
@@ -23,10 +33,6 @@ import {
   settledProposalsReader,
 } from './quorum-readers.js';
 import { REGISTER_MASK_CHECKS } from './register.js';
-import { deliverableInputs, hasOneValuePerBallot, slotMask } from '../space/inputs.js';
-import { memoizeByKey } from '../../../base/memoize.js';
-import type { StateSpace } from '../space/space.js';
-import { decodeCluster } from '../space/space.js';
 
 /** Returns whether a property holds in the given state. */
 export type StateCheck = (sentMessages: number, rows: Int32Array) => boolean;

@@ -2,8 +2,8 @@
  * Combines the acceptors' proposal masks across quorums, for example to find the proposals that a
  * quorum voted for.
  */
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { membersOf, setsOfSize, sizeOf } from '../../../../model/quorum.js';
+
+import { type AcceptorSet, membersOf, setsOfSize, sizeOf } from '../../../../model/quorum.js';
 import type { StateSpace } from '../space/space.js';
 
 /**

@@ -3,6 +3,7 @@
  * acceptor's history and replies, which is all that the built-in step invariants read. Any other
  * step invariant is checked as a state invariant, on the model's own steps from each state.
  */
+
 import { propertiesOf } from '../../../../model/properties/invariants.js';
 import type { Property, StepInvariant } from '../../../../model/properties/properties.js';
 import type { Cluster, Synod, Transition } from '../../../../model/synod.js';

@@ -3,9 +3,12 @@
  * first violated and each reachability property first held (a "finding"), and tracks which
  * properties have no finding yet.
  */
+
 import type { Property } from '../../../../model/properties/properties.js';
-import type { StateCheck } from './invariants.js';
+import { lowestBit } from '../space/inputs.js';
+import type { StateSpace } from '../space/space.js';
 import {
+  type StateCheck,
   ALWAYS_HOLDS,
   createCombinedCheck,
   isInCombinedCheck,
@@ -14,8 +17,6 @@ import {
   monitorChecksOf,
 } from './invariants.js';
 import type { AcceptorMasks, MaskCheck } from './masks.js';
-import { lowestBit } from '../space/inputs.js';
-import type { StateSpace } from '../space/space.js';
 
 interface MonitoredProperty {
   readonly index: number;

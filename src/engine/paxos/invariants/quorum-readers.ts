@@ -2,9 +2,13 @@
  * Reads which proposals are chosen or settled in a state. Under reconfiguration, the proposals of
  * each slot are judged by the quorums in force in that slot.
  */
+
 import { slotOf, slotsOf } from '../../../../model/slots.js';
-import type { QuorumsInForce } from '../space/quorums-in-force.js';
-import { bitsSharedByQuorum, chosenByQuorum } from '../space/quorums-in-force.js';
+import {
+  type QuorumsInForce,
+  bitsSharedByQuorum,
+  chosenByQuorum,
+} from '../space/quorums-in-force.js';
 import type { StateSpace } from '../space/space.js';
 import { bitsInQuorum, combineByRows, createChosenCombiner, createVotesToValues } from './masks.js';
 

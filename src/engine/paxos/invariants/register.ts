@@ -4,19 +4,18 @@
  * cover many states. It still passes with fewer votes, or with more settled proposals (those that
  * an acceptor voted for or can no longer vote for).
  */
+
+import { distinct } from '../../../../model/learner.js';
 import {
   ballotsApplyingChange,
   ballotsBetween,
   findClearedBit,
   lostUpdate,
 } from '../../../../model/properties/register.js';
-import { distinct } from '../../../../model/learner.js';
-import type { Ballot, Vote } from '../../../../model/types.js';
-import { NO_BALLOT } from '../../../../model/types.js';
+import { type Ballot, type Vote, NO_BALLOT } from '../../../../model/types.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import type { StateSpace } from '../space/space.js';
-import type { MaskCheck } from './masks.js';
-import { createChosenCombiner, bitsInQuorum } from './masks.js';
+import { type MaskCheck, createChosenCombiner, bitsInQuorum } from './masks.js';
 
 const votesInMask = ({ inputs }: StateSpace, mask: number): Vote[] =>
   inputs.proposals.filter((_, bit) => (mask >>> bit) & 1);

@@ -6,9 +6,9 @@ import type {
   StepInvariant,
 } from '../../../../model/properties/properties.js';
 import { synod } from '../../../../model/synod.js';
-import { explore } from '../engine.js';
-import { walk } from '../../testing/walk.js';
 import { explore as exploreReference } from '../../reference-explorer.js';
+import { walk } from '../../testing/walk.js';
+import { explore } from '../engine.js';
 
 const emptyDescription = { formula: '', sentence: '', source: '' };
 /**

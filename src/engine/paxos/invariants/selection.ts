@@ -2,12 +2,13 @@
  * Selects the properties to check: the protocol's own, plus any draft or custom properties that the
  * caller requests.
  */
+
+import { modelProfileOf } from '../../../../model/profiles.js';
 import {
   PROPERTIES,
   safetyPropertyNames,
   propertiesOf,
 } from '../../../../model/properties/invariants.js';
-import { modelProfileOf } from '../../../../model/profiles.js';
 import type { Property } from '../../../../model/properties/properties.js';
 import type { Synod } from '../../../../model/synod.js';
 import type { Slots } from '../../../../model/types.js';

@@ -2,10 +2,22 @@
  * Replays a lasso (a path followed by a cycle) in the concrete model, with ever higher ballot
  * numbers, to confirm that it represents a real infinite run.
  */
-import type { Duel, DuelState } from '../../../../model/liveness/dueling-leaders.js';
-import { initialDuel, mapBallots } from '../../../../model/liveness/dueling-leaders.js';
-import type { Action, Cluster, Synod } from '../../../../model/synod.js';
-import { initialCluster, isEnabled, synod, take } from '../../../../model/synod.js';
+
+import {
+  type Duel,
+  type DuelState,
+  initialDuel,
+  mapBallots,
+} from '../../../../model/liveness/dueling-leaders.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  initialCluster,
+  isEnabled,
+  synod,
+  take,
+} from '../../../../model/synod.js';
 import type { Ballot } from '../../../../model/types.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import type { Lasso } from './lasso.js';

@@ -2,6 +2,7 @@
  * Checks that a protocol's rules depend on nothing that the liveness model forgets. That model keeps
  * each acceptor's promise and vote, each leader's latest attempt, and the order of their ballots.
  */
+
 import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
 import { EMPTY_HISTORY } from '../../../../model/history.js';
 import { proposable } from '../../../../model/leader.js';

@@ -1,7 +1,7 @@
 /** Finds infinite runs as lassos: a path to a state, followed by a cycle through it. */
+
 import { increment } from '../../../base/counts.js';
-import type { DuelEdge, DuelGraph } from './duel-graph.js';
-import { shortestPathTo } from './duel-graph.js';
+import { type DuelEdge, type DuelGraph, shortestPathTo } from './duel-graph.js';
 
 /**
  * An infinite run: a path (the stem) that leads to a cycle. The cycle returns to its first state,

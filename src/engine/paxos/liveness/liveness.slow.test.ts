@@ -1,32 +1,33 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
-import type {
-  Duel,
-  DuelState,
-  DuelEnvironment,
-} from '../../../../model/liveness/dueling-leaders.js';
 import {
+  type AcceptorMachine,
+  type AcceptorState,
+  referenceAcceptor,
+} from '../../../../model/acceptor.js';
+import { referenceLeader } from '../../../../model/leader.js';
+import { chosenValues } from '../../../../model/learner.js';
+import {
+  type Duel,
+  type DuelState,
+  type DuelEnvironment,
   duelSteps,
   initialDuel,
   mapBallots,
   renumberBallots,
   dropDeadAttempts,
 } from '../../../../model/liveness/dueling-leaders.js';
-import { referenceLeader } from '../../../../model/leader.js';
-import { chosenValues } from '../../../../model/learner.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
 import { flexible, majorities } from '../../../../model/quorum.js';
 import { messageHistoryOf, synod } from '../../../../model/synod.js';
-import { SoloLeaderAnalysis } from './solo-leader.js';
+import { explore } from '../engine.js';
 import { buildDuelGraph, findUndecidableState } from './duel-graph.js';
 import { replayLasso } from './duel-replay.js';
 import { whyUnsupportedForLiveness } from './duel-rules.js';
-import { explore } from '../engine.js';
 import { stronglyConnectedComponents, findLasso } from './lasso.js';
 import { checkLiveness } from './liveness.js';
+import { SoloLeaderAnalysis } from './solo-leader.js';
 
 const RETRY_HIGHER = { again: true, above: 'all' } as const;
 const createDuel = (acceptors: number, leaders: number, overrides: Partial<Duel> = {}): Duel => ({

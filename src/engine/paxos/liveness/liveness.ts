@@ -9,17 +9,20 @@
  * size of its graph. liveness.slow.test.ts replays lassos in the concrete model, and checks that
  * renumbering changes no step.
  */
+
 import type { Duel, DuelState } from '../../../../model/liveness/dueling-leaders.js';
 import { liveSets } from '../../../../model/properties/possibility.js';
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { setsOfSize } from '../../../../model/quorum.js';
+import { type AcceptorSet, setsOfSize } from '../../../../model/quorum.js';
+import { type TaskProgress, ITEMS_PER_REPORT, runToCompletion } from '../../search-limits.js';
+import {
+  type DuelEdge,
+  type DuelGraph,
+  findUndecidableState,
+  searchDuelGraph,
+  shortestPathTo,
+} from './duel-graph.js';
+import { type Lasso, findLasso } from './lasso.js';
 import { SoloLeaderAnalysis } from './solo-leader.js';
-import type { DuelEdge, DuelGraph } from './duel-graph.js';
-import { findUndecidableState, searchDuelGraph, shortestPathTo } from './duel-graph.js';
-import type { Lasso } from './lasso.js';
-import { findLasso } from './lasso.js';
-import type { TaskProgress } from '../../search-limits.js';
-import { ITEMS_PER_REPORT, runToCompletion } from '../../search-limits.js';
 
 /** A run and the state in which it ends. */
 export interface DuelRun {

@@ -4,21 +4,18 @@
  * local state together with the acceptor's message history. Afterwards the engine never calls the
  * acceptor again, whether it is the reference, a mutant or a learned implementation.
  */
+
 import type { AcceptorMachine } from '../../../../model/acceptor.js';
-import type { History } from '../../../../model/history.js';
-import { cannotVoteAt, messagesIn } from '../../../../model/history.js';
+import { type History, cannotVoteAt, messagesIn } from '../../../../model/history.js';
 import { propertyNamed } from '../../../../model/properties/invariants.js';
 import type { StateInvariant, StepInvariant } from '../../../../model/properties/properties.js';
-import type { Acceptor, Action, Cluster, Synod, Transition } from '../../../../model/synod.js';
 import { historyIn, slotsOf } from '../../../../model/slots.js';
-import type { Reply, Value, Vote } from '../../../../model/types.js';
-import { sameVote } from '../../../../model/types.js';
+import type { Acceptor, Action, Cluster, Synod, Transition } from '../../../../model/synod.js';
+import { type Reply, type Value, type Vote, sameVote } from '../../../../model/types.js';
 import { memoizeByKey } from '../../../base/memoize.js';
+import { type TaskListener, ITEMS_PER_REPORT } from '../../search-limits.js';
+import { type InputAlphabet, lowestBit, slotMask } from './inputs.js';
 import { PairMap, RowInterner } from './rows.js';
-import type { InputAlphabet } from './inputs.js';
-import { lowestBit, slotMask } from './inputs.js';
-import type { TaskListener } from '../../search-limits.js';
-import { ITEMS_PER_REPORT } from '../../search-limits.js';
 
 /**
  * The transition table of one acceptor implementation, with one row per local state. Arrays over

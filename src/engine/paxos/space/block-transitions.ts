@@ -5,8 +5,8 @@
  * `Canonicalizer` and `rowOffsetInBlock`; search.slow.test.ts compares the results with the
  * reference implementation.
  */
-import type { Blocks } from './blocks.js';
-import { blockOf, rowOffsetInBlock, entryRange } from './blocks.js';
+
+import { type Blocks, blockOf, rowOffsetInBlock, entryRange } from './blocks.js';
 import type { Canonicalizer } from './symmetry.js';
 
 /**

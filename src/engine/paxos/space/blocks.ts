@@ -5,12 +5,16 @@
  * acceptor's offset in its block. That takes about two bits per ballot, however many values there
  * are. If there would be too many blocks, a single block holds all rows.
  */
-import type { Canonicalizer } from './symmetry.js';
-import type { InputAlphabet } from './inputs.js';
-import { deliverableInputs, lowestBit, hasOneValuePerBallot } from './inputs.js';
+
+import { type TaskListener, ITEMS_PER_REPORT } from '../../search-limits.js';
 import type { MachineTable } from './acceptor-table.js';
-import type { TaskListener } from '../../search-limits.js';
-import { ITEMS_PER_REPORT } from '../../search-limits.js';
+import {
+  type InputAlphabet,
+  deliverableInputs,
+  lowestBit,
+  hasOneValuePerBallot,
+} from './inputs.js';
+import type { Canonicalizer } from './symmetry.js';
 
 /**
  * The acceptors' transition tables, split into blocks. A block lists the local states that an

@@ -2,9 +2,14 @@
  * Numbers the inputs that an acceptor can receive. Bit i of the mask of sent leader messages is
  * input i, so one AND finds all possible deliveries.
  */
+
 import { slotOf, valuesInSlot } from '../../../../model/slots.js';
-import type { Action, Synod } from '../../../../model/synod.js';
-import { learnActions as learnActionsOf, isAnyProposal } from '../../../../model/synod.js';
+import {
+  type Action,
+  type Synod,
+  learnActions as learnActionsOf,
+  isAnyProposal,
+} from '../../../../model/synod.js';
 import type { Vote } from '../../../../model/types.js';
 import { LimitError } from '../../../base/base.js';
 import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Leader, ProposalContext } from '../../../../model/leader.js';
-import { referenceLeader } from '../../../../model/leader.js';
+import { type Leader, type ProposalContext, referenceLeader } from '../../../../model/leader.js';
 import { clusterOf, explore } from '../../../index.js';
+import { explore as exploreReference } from '../../reference-explorer.js';
 import { explore as exploreAll } from '../engine.js';
 import { mutantsOf, buildProtocol } from '../model-config.js';
-import { explore as exploreReference } from '../../reference-explorer.js';
 import { withSymmetryCheck } from './leader-acceptor-symmetry.js';
 
 const { mayAccept } = referenceLeader;

@@ -4,6 +4,7 @@
  * quorums are symmetric. So whenever it asks a custom leader whether a value may be proposed, it
  * repeats the question for every permutation of the acceptors.
  */
+
 import { allows } from '../../../../model/guard.js';
 import { modelProfileOf } from '../../../../model/profiles.js';
 import { registerLeader } from '../../../../model/register.js';

@@ -4,22 +4,20 @@
  * the same promises form a "promise class". The model's guard is evaluated once per combination of
  * classes. With symmetric quorums, the order of the acceptors is ignored.
  */
+
 import { allows } from '../../../../model/guard.js';
 import type { History } from '../../../../model/history.js';
 import type { ProposalContext } from '../../../../model/leader.js';
 import { inSlot } from '../../../../model/slots.js';
-import type { PromiseMessage } from '../../../../model/types.js';
 import type { Synod } from '../../../../model/synod.js';
-import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';
-import type { Blocks } from './blocks.js';
-import { entryRange } from './blocks.js';
-import { memoizeByKey } from '../../../base/memoize.js';
+import type { PromiseMessage } from '../../../../model/types.js';
 import { LimitError } from '../../../base/base.js';
+import { memoizeByKey } from '../../../base/memoize.js';
 import type { MachineTable } from './acceptor-table.js';
-import type { QuorumsInForce } from './quorums-in-force.js';
-import { createQuorumsInForce } from './quorums-in-force.js';
-import type { SlotGuardCache } from './slot-guard.js';
-import { createSlotGuardCache } from './slot-guard.js';
+import { type Blocks, entryRange } from './blocks.js';
+import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';
+import { type QuorumsInForce, createQuorumsInForce } from './quorums-in-force.js';
+import { type SlotGuardCache, createSlotGuardCache } from './slot-guard.js';
 
 export type GuardQuery = Omit<ProposalContext, 'value'>;
 

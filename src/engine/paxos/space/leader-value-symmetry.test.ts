@@ -1,12 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Leader } from '../../../../model/leader.js';
-import { promisesForBallot, referenceLeader } from '../../../../model/leader.js';
+import { type Leader, promisesForBallot, referenceLeader } from '../../../../model/leader.js';
 import { registerLeader } from '../../../../model/register.js';
-import type { Synod } from '../../../../model/synod.js';
-import { synod } from '../../../../model/synod.js';
+import { type Synod, synod } from '../../../../model/synod.js';
 import { sampleOf } from '../../../testing/sample.js';
-import { explore } from '../engine.js';
 import { explore as exploreReference } from '../../reference-explorer.js';
+import { explore } from '../engine.js';
 import { VALUE_SYMMETRIC_LEADERS, verifyValueSymmetry } from './leader-value-symmetry.js';
 import { buildStateSpace } from './space.js';
 

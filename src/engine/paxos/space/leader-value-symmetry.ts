@@ -3,15 +3,21 @@
  * Value symmetry reduction is unsound for asymmetric leaders. Examples are a leader that prefers x
  * to y, and the leader of a register, whose values are ballots.
  */
+
 import { allows } from '../../../../model/guard.js';
-import type { Leader, ProposalContext } from '../../../../model/leader.js';
-import { promisesForBallot, lenientLeader, referenceLeader } from '../../../../model/leader.js';
+import {
+  type Leader,
+  type ProposalContext,
+  promisesForBallot,
+  lenientLeader,
+  referenceLeader,
+} from '../../../../model/leader.js';
 import { MUTANTS } from '../../../../model/mutants/mutants.js';
 import { inSlot, slotOf } from '../../../../model/slots.js';
 import type { Synod } from '../../../../model/synod.js';
 import type { PromiseMessage, Value } from '../../../../model/types.js';
-import { valuesInMask } from './partial-guard.js';
 import type { MachineTable } from './acceptor-table.js';
+import { valuesInMask } from './partial-guard.js';
 import { renameHistory } from './rename.js';
 
 /** The leaders known to be symmetric in values, which leader-value-symmetry.test.ts verifies. */

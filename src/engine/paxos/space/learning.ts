@@ -2,11 +2,10 @@
  * Computes which chosen values each acceptor can learn. Learning is the only acceptor step that
  * depends on other acceptors' votes instead of on a message.
  */
-import type { Quorums } from '../../../../model/quorum.js';
-import { membersOf } from '../../../../model/quorum.js';
+
+import { type Quorums, membersOf } from '../../../../model/quorum.js';
 import type { Synod } from '../../../../model/synod.js';
-import type { InputAlphabet } from './inputs.js';
-import { lowestBit } from './inputs.js';
+import { type InputAlphabet, lowestBit } from './inputs.js';
 
 /** Returns the mask of the proposals that all members of some quorum voted for. */
 const chosenProposals = ({ phase2 }: Quorums, votes: ArrayLike<number>): number =>

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { initialCluster, successors } from '../../../../model/synod.js';
 import { randomBelow, randomNumbers } from '../../../base/random.js';
-import type { ModelConfig } from '../model-config.js';
-import { buildProtocol } from '../model-config.js';
+import { type ModelConfig, buildProtocol } from '../model-config.js';
 import { ModelSteps } from './model-steps.js';
 
 it.each<Partial<ModelConfig>>([

@@ -2,8 +2,17 @@
  * A memoized form of the model's `successors`, for clusters that are decoded from the transition
  * tables and therefore share their acceptor objects. model-steps.test.ts compares the two.
  */
-import type { Acceptor, Action, Cluster, Synod, Transition } from '../../../../model/synod.js';
-import { actionsOf, isEnabled, take } from '../../../../model/synod.js';
+
+import {
+  type Acceptor,
+  type Action,
+  type Cluster,
+  type Synod,
+  type Transition,
+  actionsOf,
+  isEnabled,
+  take,
+} from '../../../../model/synod.js';
 
 /** The cache of enabled proposals starts again at this size, to bound its memory. */
 const MAX_CACHED_GUARDS = 1 << 18;

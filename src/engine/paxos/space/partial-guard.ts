@@ -2,6 +2,7 @@
  * Partially evaluates a leader's guard without knowing the promises, by passing it a context that
  * throws when the promises are read.
  */
+
 import type { Leader } from '../../../../model/leader.js';
 import { inSlot } from '../../../../model/slots.js';
 import type { Synod } from '../../../../model/synod.js';

@@ -1,4 +1,5 @@
 /** Verifies the `symmetric` flag of quorums, which survives when a user copies and edits them. */
+
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import type { Synod } from '../../../../model/synod.js';
 

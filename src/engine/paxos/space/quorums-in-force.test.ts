@@ -2,8 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { RECONFIGURATION_MUTANTS } from '../../../../model/mutants/reconfiguration-mutants.js';
 import { propertiesOf } from '../../../../model/properties/invariants.js';
 import { reconfiguration, reconfiguringLeader } from '../../../../model/reconfiguration.js';
-import type { Cluster, Synod } from '../../../../model/synod.js';
-import { actionsOf, initialCluster, isEnabled, take } from '../../../../model/synod.js';
+import {
+  type Cluster,
+  type Synod,
+  actionsOf,
+  initialCluster,
+  isEnabled,
+  take,
+} from '../../../../model/synod.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import {
   createCombinedCheck,

@@ -4,10 +4,10 @@
  * and answers are recorded in a decision tree, so the rule runs once per sequence of answers, not
  * once per state. quorums-in-force.test.ts compares the results with the model.
  */
+
 import { modelProfileOf } from '../../../../model/profiles.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
-import type { QuorumRule } from '../../../../model/reconfiguration.js';
-import { quorumRuleOf } from '../../../../model/reconfiguration.js';
+import { type QuorumRule, quorumRuleOf } from '../../../../model/reconfiguration.js';
 import { slotsOf } from '../../../../model/slots.js';
 import type { Synod } from '../../../../model/synod.js';
 import type { MachineTable } from './acceptor-table.js';

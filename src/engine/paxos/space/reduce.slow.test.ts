@@ -1,24 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, Step } from '../../../../model/acceptor.js';
-import { KNOWN_LENGTHS } from '../../../../model/mutants/known-lengths.js';
-import type { Leader } from '../../../../model/leader.js';
+import { without } from '../../../../model/guard.js';
 import {
+  type Leader,
   acceptGuard,
   oneQuorumAdopts,
   quorumOfPhase1,
   referenceLeader,
 } from '../../../../model/leader.js';
+import { KNOWN_LENGTHS } from '../../../../model/mutants/known-lengths.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
-import { without } from '../../../../model/guard.js';
 import { PROPERTIES, propertyNamed } from '../../../../model/properties/invariants.js';
-import { initialCluster, synod, take, blockers } from '../../../../model/synod.js';
-import type { Synod } from '../../../../model/synod.js';
-import type { Exploration, PropertyResult } from '../engine.js';
-import { explore } from '../engine.js';
-import { IRREDUCIBLE_PROPERTIES, canSendPreparesFirst } from './reduce.js';
+import { initialCluster, synod, take, blockers, type Synod } from '../../../../model/synod.js';
 import type { Reply, Vote } from '../../../../model/types.js';
+import { type Exploration, type PropertyResult, explore } from '../engine.js';
+import { IRREDUCIBLE_PROPERTIES, canSendPreparesFirst } from './reduce.js';
 import { buildStateSpace } from './space.js';
 
 const REDUCIBLE_PROPERTIES = PROPERTIES.filter(({ name }) => !IRREDUCIBLE_PROPERTIES.has(name));

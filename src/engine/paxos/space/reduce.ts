@@ -32,14 +32,14 @@
  * Dominance examines at most all pairs of one machine's rows per set of proposals. The cost of both
  * relations is independent of the number of cluster states.
  */
+
 import { referenceLearner } from '../../../../model/learner.js';
 import { registerLearner } from '../../../../model/register.js';
 import type { Cluster, Synod } from '../../../../model/synod.js';
-import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';
-import type { Reduction } from './blocks.js';
-import type { InputAlphabet } from './inputs.js';
-import { lowestBit } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
+import type { Reduction } from './blocks.js';
+import { type InputAlphabet, lowestBit } from './inputs.js';
+import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';
 import { classifyByJson } from './symmetry.js';
 
 /** The reductions that were applied. */

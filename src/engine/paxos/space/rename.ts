@@ -1,6 +1,6 @@
 /** Applies a permutation of values to votes, histories and acceptor states. */
-import type { History } from '../../../../model/history.js';
-import { sortHistory } from '../../../../model/history.js';
+
+import { type History, sortHistory } from '../../../../model/history.js';
 import type { Acceptor } from '../../../../model/synod.js';
 import type { Value, Vote } from '../../../../model/types.js';
 

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { sampleOf } from '../../../testing/sample.js';
-import type { ModelConfig } from '../model-config.js';
-import { buildProtocol } from '../model-config.js';
+import { type ModelConfig, buildProtocol } from '../model-config.js';
 import { renameAcceptor } from './rename.js';
 import { buildStateSpace } from './space.js';
 

@@ -2,15 +2,14 @@
  * Assigns ids to the rows of an acceptor's transition table, and computes the steps between them. A
  * row is an acceptor's local state together with its message history.
  */
+
 import type { AcceptorMachine } from '../../../../model/acceptor.js';
-import type { History } from '../../../../model/history.js';
-import { EMPTY_HISTORY } from '../../../../model/history.js';
-import type { Acceptor, Synod } from '../../../../model/synod.js';
-import { afterStep, localStep } from '../../../../model/synod.js';
+import { type History, EMPTY_HISTORY } from '../../../../model/history.js';
+import { type Acceptor, type Synod, afterStep, localStep } from '../../../../model/synod.js';
 import type { Reply, Value } from '../../../../model/types.js';
+import { LimitError } from '../../../base/base.js';
 import type { InputAlphabet } from './inputs.js';
 import { renameHistory, renameValues } from './rename.js';
-import { LimitError } from '../../../base/base.js';
 
 const MAX_ROWS = 1 << 20;
 

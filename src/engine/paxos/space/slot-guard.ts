@@ -4,6 +4,7 @@
  * proposals of one slot, and those have few combinations. quorums-in-force.test.ts compares the
  * results with the model.
  */
+
 import { allows } from '../../../../model/guard.js';
 import type { History } from '../../../../model/history.js';
 import { promisesForBallot } from '../../../../model/leader.js';

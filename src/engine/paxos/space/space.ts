@@ -2,11 +2,14 @@
  * The state space of a protocol in packed form: its tables, and the conversions between clusters
  * and packed states.
  */
+
 import type { StepInvariant } from '../../../../model/properties/properties.js';
-import type { Action, Cluster, Synod } from '../../../../model/synod.js';
-import { initialCluster } from '../../../../model/synod.js';
-import type { Blocks } from './blocks.js';
+import { type Action, type Cluster, type Synod, initialCluster } from '../../../../model/synod.js';
+import { LimitError } from '../../../base/base.js';
+import type { TaskListener } from '../../search-limits.js';
+import { type MachineTable, addsOneMessage, tabulateMachine } from './acceptor-table.js';
 import {
+  type Blocks,
   blockOf,
   buildBlocks,
   MAX_PROPOSAL_BITS,
@@ -14,25 +17,18 @@ import {
   rowOffsetInBlock,
   maxBlockSizes,
 } from './blocks.js';
+import { type InputAlphabet, buildInputAlphabet, hasSingleValueBallots } from './inputs.js';
+import { type StateLayout, buildStateLayout, packState, unpackState } from './layout.js';
 import { LeaderTable } from './leader-table.js';
-import type { InputAlphabet } from './inputs.js';
-import { buildInputAlphabet, hasSingleValueBallots } from './inputs.js';
-import type { StateLayout } from './layout.js';
-import { buildStateLayout, packState, unpackState } from './layout.js';
-import { LimitError } from '../../../base/base.js';
-import type { Symmetry } from './symmetry.js';
-import { Canonicalizer } from './symmetry.js';
-import type { AppliedReductions } from './reduce.js';
+import { withVerifiedQuorums } from './quorum-symmetry.js';
 import {
+  type AppliedReductions,
   withAllPrepares,
   hasReferenceLearner,
   canSendPreparesFirst,
   createReduction,
 } from './reduce.js';
-import { withVerifiedQuorums } from './quorum-symmetry.js';
-import type { MachineTable } from './acceptor-table.js';
-import { addsOneMessage, tabulateMachine } from './acceptor-table.js';
-import type { TaskListener } from '../../search-limits.js';
+import { type Symmetry, Canonicalizer } from './symmetry.js';
 
 export interface StateSpace {
   readonly protocol: Synod;

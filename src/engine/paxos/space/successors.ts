@@ -2,11 +2,11 @@
  * The straightforward definition of a tabulated state's successors. Random walks, the state graph
  * and counterexample reconstruction use it; bfs/partition.ts has the optimised version.
  */
+
 import type { Action } from '../../../../model/synod.js';
 import { deliverableInputs, lowestBit } from './inputs.js';
 import { enabledLearnInputs } from './learning.js';
-import type { StateSpace } from './space.js';
-import { inputAction } from './space.js';
+import { type StateSpace, inputAction } from './space.js';
 
 export interface StepVisitor {
   /** Called when a leader can send the message with this bit index. */

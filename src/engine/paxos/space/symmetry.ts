@@ -9,11 +9,12 @@
  * the acceptors and the leader respect it. search.test.ts compares the result with the minimum over
  * all permutations.
  */
+
 import { slotsOf, valuesInSlot } from '../../../../model/slots.js';
 import type { Synod } from '../../../../model/synod.js';
 import type { Value } from '../../../../model/types.js';
-import type { InputAlphabet } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
+import type { InputAlphabet } from './inputs.js';
 import { hasValueSymmetricLeader } from './leader-value-symmetry.js';
 
 export type Symmetry = 'none' | 'acceptors' | 'values' | 'full';

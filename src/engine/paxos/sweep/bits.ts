@@ -2,6 +2,7 @@
  * Word-wise operations on bitsets at arbitrary bit offsets. They let the engine process 32 states
  * at a time when it stores one state per bit.
  */
+
 import { lowestBit } from '../space/inputs.js';
 
 /** A bitset with only bit 0 set. */

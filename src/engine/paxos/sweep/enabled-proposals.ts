@@ -4,12 +4,13 @@
  * promises, and many local states have the same promises. So the leaders' guards are evaluated once
  * per combination of the other acceptors' promises.
  */
-import { setBits } from './bits.js';
+
 import { lowestBit } from '../space/inputs.js';
-import type { BallotMoves, RowTable, LeaderMove } from './pass-tables.js';
-import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 import type { StateSpace } from '../space/space.js';
 import { classifyByJson } from '../space/symmetry.js';
+import { setBits } from './bits.js';
+import type { BallotMoves, RowTable, LeaderMove } from './pass-tables.js';
+import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
 export interface EnabledProposals {
   /** The bitset of the first acceptor's local states in which at least one proposal is enabled. */

@@ -2,13 +2,14 @@
  * Counts the states visited during bitset enumeration, and their outgoing steps, by their distance
  * from the start state.
  */
-import { setBitIndices } from './bits.js';
-import { lowestBit } from '../space/inputs.js';
-import type { LineCursor } from './line.js';
-import type { EnabledProposals, EnabledProposalCache } from './enabled-proposals.js';
-import type { PassContext, RowTable } from './pass-tables.js';
+
 import { MAX_DEGREE } from '../bfs/partition.js';
+import { lowestBit } from '../space/inputs.js';
+import { setBitIndices } from './bits.js';
+import type { EnabledProposals, EnabledProposalCache } from './enabled-proposals.js';
 import type { LinePattern } from './line-patterns.js';
+import type { LineCursor } from './line.js';
+import type { PassContext, RowTable } from './pass-tables.js';
 
 const degreeIndex = (length: number, degree: number): number =>
   length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);

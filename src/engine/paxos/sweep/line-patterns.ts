@@ -3,8 +3,9 @@
  * local state (see line.ts), and its pattern tells which of these states are reached. A bitset has
  * many lines but few patterns, so everything that depends only on the pattern is computed once.
  */
-import { readBits } from './bits.js';
+
 import { lowestBit } from '../space/inputs.js';
+import { readBits } from './bits.js';
 import type { RowTable } from './pass-tables.js';
 
 export interface LinePattern {

@@ -4,6 +4,7 @@
  * the other acceptors; line-patterns.ts computes the data that depends on which states of the line
  * are reached.
  */
+
 import type { EnabledProposalCache } from './enabled-proposals.js';
 import type { RowTable } from './pass-tables.js';
 import type { AcceptorPositions, StateBitset } from './state-bitset.js';

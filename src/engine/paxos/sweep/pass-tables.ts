@@ -2,14 +2,14 @@
  * The lookup tables for one pass over a state bitset: the steps that an acceptor can take in each
  * local state, and the states that each leader message leads to.
  */
+
+import type { PropertyMonitor } from '../invariants/property-monitor.js';
+import type { BlockTransitions } from '../space/block-transitions.js';
 import { firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
-import type { BlockTransitions } from '../space/block-transitions.js';
-import type { StateBitset } from './state-bitset.js';
-import type { SweepLayout } from './sweep-layout.js';
-import { possibleLeaderMessages } from './sweep-layout.js';
 import type { StateSpace } from '../space/space.js';
-import type { PropertyMonitor } from '../invariants/property-monitor.js';
+import type { StateBitset } from './state-bitset.js';
+import { type SweepLayout, possibleLeaderMessages } from './sweep-layout.js';
 
 /** The lookup tables that are shared by the passes over all state bitsets. */
 export interface SweepTables {

@@ -4,20 +4,25 @@
  * other acceptor maps each state of the line to the same offset in another line, so one OR moves 32
  * states. A leader message likewise maps the line into a later bitset.
  */
+
 import { sizeOf } from '../../../../model/quorum.js';
-import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
-import { LevelCounter } from './level-counter.js';
-import { areLastTwoInterchangeable, predecessorRows } from './stripes.js';
+import type { CurrentState } from '../invariants/property-monitor.js';
 import { lowestBit } from '../space/inputs.js';
 import { packState } from '../space/layout.js';
-import { LineCursor } from './line.js';
+import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
 import { EnabledProposalCache } from './enabled-proposals.js';
-import type { PassContext, RowTable, LeaderMove } from './pass-tables.js';
-import { buildRowTables, buildLeaderMoves } from './pass-tables.js';
-import type { LinePattern } from './line-patterns.js';
-import { LinePatterns } from './line-patterns.js';
+import { LevelCounter } from './level-counter.js';
+import { type LinePattern, LinePatterns } from './line-patterns.js';
+import { LineCursor } from './line.js';
+import {
+  type PassContext,
+  type RowTable,
+  type LeaderMove,
+  buildRowTables,
+  buildLeaderMoves,
+} from './pass-tables.js';
 import type { StateBitset } from './state-bitset.js';
-import type { CurrentState } from '../invariants/property-monitor.js';
+import { areLastTwoInterchangeable, predecessorRows } from './stripes.js';
 
 /**
  * The maximum numbers of bitset words and of states to process between two checks for interruption.

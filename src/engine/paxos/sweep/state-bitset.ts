@@ -8,6 +8,7 @@
  * step changes only a few terms of this sum. Rows are sorted by their number of messages, so every
  * step leads to a larger index.
  */
+
 import { messagesIn } from '../../../../model/history.js';
 import { blockOf } from '../space/blocks.js';
 import type { StateSpace } from '../space/space.js';

@@ -8,6 +8,7 @@
  * acceptors are kept sorted by state. A cluster state whose second-to-last acceptor is in state p
  * can then also be reached from stripe p, when another acceptor moves past the last one.
  */
+
 import type { RowTable } from './pass-tables.js';
 import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 

@@ -2,15 +2,20 @@
  * Plans the state bitsets of a sweep and the order in which to fill them. Each leader message leads
  * from one bitset to a later one.
  */
+
 import { sizeOf } from '../../../../model/quorum.js';
+import { BlockTransitions } from '../space/block-transitions.js';
 import { blockOf, firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
 import { unpackState } from '../space/layout.js';
-import { BlockTransitions } from '../space/block-transitions.js';
-import type { AcceptorPositions } from './state-bitset.js';
-import { MAX_BITS, StateBitset, messageCountsByRow, assignPositions } from './state-bitset.js';
-import type { StateSpace } from '../space/space.js';
-import { canonicalKeyOf } from '../space/space.js';
+import { type StateSpace, canonicalKeyOf } from '../space/space.js';
+import {
+  type AcceptorPositions,
+  MAX_BITS,
+  StateBitset,
+  messageCountsByRow,
+  assignPositions,
+} from './state-bitset.js';
 
 /**
  * All bitsets in which the engine enumerates states, grouped by the number of leader messages sent.

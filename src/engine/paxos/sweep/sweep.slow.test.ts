@@ -1,26 +1,27 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { AcceptorMachine } from '../../../../model/acceptor.js';
-import { referenceAcceptor } from '../../../../model/acceptor.js';
-import { propertyNamed } from '../../../../model/properties/invariants.js';
-import { KNOWN_LENGTHS } from '../../../../model/mutants/known-lengths.js';
+import { type AcceptorMachine, referenceAcceptor } from '../../../../model/acceptor.js';
 import { referenceLeader } from '../../../../model/leader.js';
+import { KNOWN_LENGTHS } from '../../../../model/mutants/known-lengths.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../../../model/mutants/register-mutants.js';
+import { propertyNamed } from '../../../../model/properties/invariants.js';
 import type { StateInvariant } from '../../../../model/properties/properties.js';
 import { flexible, grid, majorities } from '../../../../model/quorum.js';
-import type { Synod } from '../../../../model/synod.js';
-import { synod } from '../../../../model/synod.js';
-import type { Exploration, ExploreOptions } from '../engine.js';
-import { buildExploration, explore, planExploration } from '../engine.js';
-import type { SearchLimits } from '../../search-limits.js';
-import { runToCompletion } from '../../search-limits.js';
-import { exploreConfig } from '../../threads/threads.nodejs.js';
+import { type Synod, synod } from '../../../../model/synod.js';
+import { type SearchLimits, runToCompletion } from '../../search-limits.js';
 import { allocateSweepMemory, joinSweep } from '../../threads/shared-sweep.js';
+import { exploreConfig } from '../../threads/threads.nodejs.js';
+import {
+  type Exploration,
+  type ExploreOptions,
+  buildExploration,
+  explore,
+  planExploration,
+} from '../engine.js';
 import { planSweepLayout } from './sweep-layout.js';
-import type { ThreadSweepResult } from './sweep.js';
-import { Sweep } from './sweep.js';
+import { type ThreadSweepResult, Sweep } from './sweep.js';
 
 /**
  * Explores the protocol with the bitset sweep strategy, or returns null if that strategy cannot

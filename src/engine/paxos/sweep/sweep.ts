@@ -9,23 +9,28 @@
  * space, where a state's level follows from its number of messages. sweep.slow.test.ts requires the same
  * states, steps, levels and findings as the breadth-first search.
  */
+
 import { sizeOf } from '../../../../model/quorum.js';
-import { SINGLE_BIT, setBits } from './bits.js';
+import type { Progress } from '../../search-limits.js';
+import { MAX_DEGREE } from '../bfs/partition.js';
+import {
+  type StrategyOutcome,
+  type SearchFinding,
+  type PartialSweep,
+  type SearchGoal,
+  sumArrays,
+} from '../bfs/search.js';
+import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
+import { BlockTransitions } from '../space/block-transitions.js';
 import { firstEntry } from '../space/blocks.js';
 import { unpackState } from '../space/layout.js';
-import type { StripeScheduler } from './stripes.js';
-import { BlockTransitions } from '../space/block-transitions.js';
+import type { StateSpace } from '../space/space.js';
+import { SINGLE_BIT, setBits } from './bits.js';
 import type { LevelTally, PassContext } from './pass-tables.js';
 import { BitsetPass } from './pass.js';
-import { MAX_DEGREE } from '../bfs/partition.js';
-import type { StrategyOutcome, SearchFinding, PartialSweep, SearchGoal } from '../bfs/search.js';
-import type { Progress } from '../../search-limits.js';
-import { sumArrays } from '../bfs/search.js';
-import type { StateBitset } from './state-bitset.js';
-import { messageCountsByRow } from './state-bitset.js';
+import { type StateBitset, messageCountsByRow } from './state-bitset.js';
+import type { StripeScheduler } from './stripes.js';
 import type { SweepLayout } from './sweep-layout.js';
-import type { StateSpace } from '../space/space.js';
-import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
 
 /**
  * Distributes the state bitsets among threads. A bitset is either claimed by one thread or split

@@ -2,11 +2,19 @@
  * A stepper that calls the model directly, for replicated logs whose acceptors have too many states
  * to tabulate. Each step is slower than in tabulated-stepper.ts, but there is no start-up cost.
  */
+
 import type { Property } from '../../../../model/properties/properties.js';
-import type { Action, Cluster, Synod, Transition } from '../../../../model/synod.js';
-import { actionsOf, initialCluster, isEnabled, take } from '../../../../model/synod.js';
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
+import {
+  type Action,
+  type Cluster,
+  type Synod,
+  type Transition,
+  actionsOf,
+  initialCluster,
+  isEnabled,
+  take,
+} from '../../../../model/synod.js';
+import { type RandomNumbers, randomBelow } from '../../../base/random.js';
 import { SynodStepper } from './synod-stepper.js';
 
 /** The limit is low because this stepper stores states as JSON strings. */

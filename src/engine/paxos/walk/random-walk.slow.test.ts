@@ -1,15 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { PROPERTIES, propertyNamed } from '../../../../model/properties/invariants.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../../model/mutants/mutants.js';
-import type { Action, Synod } from '../../../../model/synod.js';
-import { blockers, initialCluster, synod, take } from '../../../../model/synod.js';
-import { explore } from '../engine.js';
-import type { Run } from '../counterexample/run.js';
-import type { WalkPropertyResult, WalkResult } from './random-walk.js';
-import { shortenCounterexample } from '../counterexample/shorten.js';
-import { buildProtocol } from '../model-config.js';
+import { PROPERTIES, propertyNamed } from '../../../../model/properties/invariants.js';
+import {
+  type Action,
+  type Synod,
+  blockers,
+  initialCluster,
+  synod,
+  take,
+} from '../../../../model/synod.js';
 import { walk } from '../../testing/walk.js';
+import type { Run } from '../counterexample/run.js';
+import { shortenCounterexample } from '../counterexample/shorten.js';
+import { explore } from '../engine.js';
+import { buildProtocol } from '../model-config.js';
+import type { WalkPropertyResult, WalkResult } from './random-walk.js';
 
 const buildMutant = (id: string, acceptors: number, ballots: number, values: number): Synod =>
   synodWith(mutantNamed(id)!, acceptors, ballots, values);

@@ -3,17 +3,20 @@
  * replayed and shortened in the model (see random-walk.slow.test.ts). Random walks can find
  * violations but never prove their absence.
  */
+
 import { propertiesOf } from '../../../../model/properties/invariants.js';
 import type { Property } from '../../../../model/properties/properties.js';
-import type { Action, Synod } from '../../../../model/synod.js';
-import { initialCluster } from '../../../../model/synod.js';
-import type { ActionCounts } from '../bfs/search.js';
-import { noActions } from '../bfs/search.js';
-import type { SetupLimits, StopReason } from '../../search-limits.js';
-import { SetupStopped, setUpWithin } from '../../search-limits.js';
+import { type Action, type Synod, initialCluster } from '../../../../model/synod.js';
+import { type WalkCounts, type WalkOptions, runWalks } from '../../general/random/walk-loop.js';
+import {
+  type SetupLimits,
+  type StopReason,
+  SetupStopped,
+  setUpWithin,
+} from '../../search-limits.js';
+import { type ActionCounts, noActions } from '../bfs/search.js';
 import { reorderForReading } from '../counterexample/reorder.js';
-import type { Run } from '../counterexample/run.js';
-import { replayActions } from '../counterexample/run.js';
+import { type Run, replayActions } from '../counterexample/run.js';
 import { shortenCounterexample } from '../counterexample/shorten.js';
 import { describeViolation, withViolatingStep } from '../engine.js';
 import { toCheckedForm } from '../invariants/outgoing-steps.js';
@@ -21,8 +24,6 @@ import { adaptToProtocol, propertiesToCheck } from '../invariants/selection.js';
 import { ModelStepper } from './model-stepper.js';
 import type { SynodStepper, WalkFinding } from './synod-stepper.js';
 import { TabulatedStepper } from './tabulated-stepper.js';
-import type { WalkCounts, WalkOptions } from '../../general/random/walk-loop.js';
-import { runWalks } from '../../general/random/walk-loop.js';
 
 export interface SynodWalkOptions extends WalkOptions, SetupLimits {
   /** The properties to check besides Agreement and Validity. Default: all. */

@@ -1,4 +1,5 @@
 /** What both steppers for a `Synod` record while they walk. */
+
 import { safetyPropertyNames } from '../../../../model/properties/invariants.js';
 import type { Property } from '../../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../../model/synod.js';

@@ -1,17 +1,14 @@
 /** A stepper that uses the same tables and property checks as the exhaustive search. */
+
 import type { Property, StepInvariant } from '../../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../../model/synod.js';
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
+import { type RandomNumbers, randomBelow } from '../../../base/random.js';
 import { StateTable } from '../bfs/visited.js';
-import type { StateCheck } from '../invariants/invariants.js';
-import { ALWAYS_HOLDS, createStateCheck } from '../invariants/invariants.js';
+import { type StateCheck, ALWAYS_HOLDS, createStateCheck } from '../invariants/invariants.js';
 import { lowestBit } from '../space/inputs.js';
 import { buildStateLayout, packState } from '../space/layout.js';
-import type { StateSpace } from '../space/space.js';
-import { buildStateSpace, inputAction } from '../space/space.js';
-import type { StepVisitor } from '../space/successors.js';
-import { forEachStep, leaderAction } from '../space/successors.js';
+import { type StateSpace, buildStateSpace, inputAction } from '../space/space.js';
+import { type StepVisitor, forEachStep, leaderAction } from '../space/successors.js';
 import { SynodStepper } from './synod-stepper.js';
 
 const MAX_DISTINCT_STATES = 2_000_000;

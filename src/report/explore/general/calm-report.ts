@@ -1,4 +1,5 @@
 /** Explains a run without faults that misses the goal of a property with `everyRun`. */
+
 import { displayNodeAction, typeNameOf } from '../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';

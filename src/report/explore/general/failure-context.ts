@@ -2,6 +2,7 @@
  * Says where a user's model threw. The search only reports the run to the state that it was
  * expanding; this file repeats that expansion and watches each call.
  */
+
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import { crashSteps, localSteps } from '../../../../model/nodes/local-steps.js';

@@ -1,4 +1,5 @@
 /** Describes the state graph of any `Protocol` for export. */
+
 import type { Graph } from '../../../engine/general/explicit-graph.js';
 import type { DescribedGraph } from '../graph-export.js';
 import type { GeneralModel } from './general-model.js';

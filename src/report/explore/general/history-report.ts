@@ -1,11 +1,12 @@
 /** Shows the calls and results of a run that violates the invariant of `linearizable`. */
+
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
-import type {
-  HistoryInvoke,
-  HistoryReturn,
-  HistoryState,
+import {
+  type HistoryInvoke,
+  type HistoryReturn,
+  type HistoryState,
+  HISTORY_NODE,
 } from '../../../../model/nodes/linearizable.js';
-import { HISTORY_NODE } from '../../../../model/nodes/linearizable.js';
 import type { ClusterRun } from '../../../engine/general/nodes/recovery/stuck-run.js';
 import { indent } from '../../text/lines.js';
 import { fieldLines } from '../layout.js';

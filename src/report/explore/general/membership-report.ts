@@ -1,26 +1,25 @@
 /** Describes the model of membership changes for the reports. */
-import type { Activation } from '../../../../model/whole-log/membership.js';
-import type {
-  LoggedConfiguration,
-  MembershipAction,
-  MembershipBounds,
-  MembershipEvent,
-  MembershipState,
-} from '../../../../model/whole-log/membership-cluster.js';
+
 import {
+  type LoggedConfiguration,
+  type MembershipAction,
+  type MembershipBounds,
+  type MembershipEvent,
+  type MembershipState,
   committedAt,
   configurationAt,
   leaderIn,
   membershipCluster,
 } from '../../../../model/whole-log/membership-cluster.js';
 import type { MembershipMutant } from '../../../../model/whole-log/membership-mutants.js';
+import type { Activation } from '../../../../model/whole-log/membership.js';
 import { plural } from '../../../base/base.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
+import { leaderNameIn, namesOf, traceOfMembershipRun } from '../../../trace/from-membership-run.js';
 import { formatNumberedSteps } from '../../text/run.js';
 import { formatEntryCount } from '../../text/whole-log-run.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';
 import type { GeneralModel } from './general-model.js';
-import { leaderNameIn, namesOf, traceOfMembershipRun } from '../../../trace/from-membership-run.js';
 
 const ACTIVATION_DESCRIPTIONS: Readonly<Record<Activation, string>> = {
   append: "A change takes effect once it is in a node's log, as in Raft.",

@@ -1,20 +1,19 @@
 /** Describes a user's model, from `explore --module`, for the reports. */
+
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import { isLinearizability } from '../../../../model/nodes/linearizable.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { omitUndefined } from '../../../base/objects.js';
-import type { ClusterRun } from '../../../engine/general/nodes/recovery/stuck-run.js';
 import type { CoverageRow } from '../../../engine/general/coverage/coverage.js';
+import type { ClusterRun } from '../../../engine/general/nodes/recovery/stuck-run.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { indent } from '../../text/lines.js';
-import type { GeneralModel } from './general-model.js';
-import type { RunHistory } from './history-report.js';
-import { historyLines, historyOfRun } from './history-report.js';
 import { fieldLines } from '../layout.js';
+import type { GeneralModel } from './general-model.js';
+import { type RunHistory, historyLines, historyOfRun } from './history-report.js';
 import { runLines, statePartLines } from './module-run.js';
-import type { StatePart } from './property-reads.js';
-import { partsReadBy } from './property-reads.js';
+import { type StatePart, partsReadBy } from './property-reads.js';
 import { formatAction, toJsonValue } from './state-text.js';
 
 function finalReads<S, A>(

@@ -1,4 +1,5 @@
 /** Formats a run of a user's model. */
+
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import { isLinearizability } from '../../../../model/nodes/linearizable.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';

@@ -1,4 +1,5 @@
 /** Finds the parts of a run's final state that a property reads. */
+
 import type { ProtocolProperty } from '../../../../model/protocol.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
 

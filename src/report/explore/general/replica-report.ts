@@ -1,11 +1,12 @@
 /** Describes the model of replicas that execute a replicated log, for the reports. */
+
 import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
 import type { ReplicaMutant } from '../../../../model/replica/mutants.js';
 import type { ReplicaAction, Replicas } from '../../../../model/replica/replica.js';
 import { plural } from '../../../base/base.js';
 import { numberLines } from '../../text/lines.js';
-import type { GeneralModel } from './general-model.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';
+import type { GeneralModel } from './general-model.js';
 
 function describeStep({ action, next }: ProtocolStep<Replicas, ReplicaAction>): string {
   if (action.kind === 'choose') return `a value is chosen in slot ${action.slot}`;

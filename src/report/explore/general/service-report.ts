@@ -1,4 +1,5 @@
 /** Describes the model of clients and commands, for the reports. */
+
 import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
 import type { ServiceMutant } from '../../../../model/replica/service-mutants.js';
 import { SERVICE_INVARIANTS } from '../../../../model/replica/service-properties.js';
@@ -11,10 +12,10 @@ import type {
 import type { ServiceBounds } from '../../../../model/replica/service.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
-import { numberLines } from '../../text/lines.js';
-import type { GeneralModel } from './general-model.js';
-import { fieldLines, modelName, mutantLines } from '../layout.js';
 import { replicaName, requestName, serviceTrace } from '../../../trace/from-service-run.js';
+import { numberLines } from '../../text/lines.js';
+import { fieldLines, modelName, mutantLines } from '../layout.js';
+import type { GeneralModel } from './general-model.js';
 
 type ServiceRule = keyof typeof SERVICE_INVARIANTS;
 

@@ -1,4 +1,5 @@
 /** Formats the states and actions of any model, and the difference between two states. */
+
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { displayOf, literalOf } from '../../../../model/nodes/text.js';
 import type { Protocol } from '../../../../model/protocol.js';

@@ -2,20 +2,24 @@
  * Describes the whole-log model, in which a new leader adopts an entire replicated log as in Raft,
  * for the reports.
  */
+
 import type { Protocol } from '../../../../model/protocol.js';
 import { majorities } from '../../../../model/quorum.js';
+import { type Names, PLAIN_NAMES } from '../../../../model/types.js';
+import {
+  type WholeAction,
+  type WholeBounds,
+  type WholeState,
+  ballotOfLeader,
+} from '../../../../model/whole-log/cluster.js';
 import type { WholeLogMutant } from '../../../../model/whole-log/mutants.js';
-import type { WholeAction, WholeBounds, WholeState } from '../../../../model/whole-log/cluster.js';
-import { ballotOfLeader } from '../../../../model/whole-log/cluster.js';
-import type { Names } from '../../../../model/types.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
 import { plural } from '../../../base/base.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { traceOfWholeLogRun } from '../../../trace/from-whole-log-run.js';
 import { formatNumberedSteps } from '../../text/run.js';
 import { formatEntryCount, describeWholeLogSteps } from '../../text/whole-log-run.js';
-import type { GeneralModel } from './general-model.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';
+import type { GeneralModel } from './general-model.js';
 
 /** The model marks a stale tail with a fractional ballot, which no node would report. */
 const NAMES: Names = {

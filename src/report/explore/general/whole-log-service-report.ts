@@ -1,12 +1,11 @@
 /** Describes the whole-log models of snapshots and reads, for the reports. */
+
 import { majorities } from '../../../../model/quorum.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { PLAIN_NAMES } from '../../../../model/types.js';
-import type { WholeBounds } from '../../../../model/whole-log/cluster.js';
-import { wholeCluster } from '../../../../model/whole-log/cluster.js';
+import { type WholeBounds, wholeCluster } from '../../../../model/whole-log/cluster.js';
 import type { WholeServiceMutant } from '../../../../model/whole-log/service/mutants.js';
-import type { FeatureName } from '../../../../model/whole-log/service/service.js';
-import { wholeService } from '../../../../model/whole-log/service/service.js';
+import { type FeatureName, wholeService } from '../../../../model/whole-log/service/service.js';
 import type {
   ServiceAction,
   WholeServiceAction,
@@ -14,8 +13,7 @@ import type {
 } from '../../../../model/whole-log/service/state.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { clusterRunOf, traceOfWholeServiceRun } from '../../../trace/from-whole-log-service-run.js';
-import type { StepDescription } from '../../text/run.js';
-import { formatNumberedSteps } from '../../text/run.js';
+import { type StepDescription, formatNumberedSteps } from '../../text/run.js';
 import { describeWholeLogSteps, formatEntryCount } from '../../text/whole-log-run.js';
 import { modelName, mutantLines } from '../layout.js';
 import type { GeneralModel } from './general-model.js';

@@ -1,4 +1,5 @@
 /** `npm run bench:histories`: times `paxcheck check` and Porcupine on the same client histories. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,8 +11,7 @@ import { ToolError, missingPrograms, runTool } from '../peers/tools.js';
 import { print, withStopwatch } from '../script.js';
 import { median } from '../statistics.js';
 import type { Stopwatch } from '../stopwatch.js';
-import type { HistoryEntry, Workload } from './simulate.js';
-import { simulateHistory } from './simulate.js';
+import { type HistoryEntry, type Workload, simulateHistory } from './simulate.js';
 
 const RUN_COUNT = 3;
 /** Porcupine's memory grows quickly on a history that it cannot decide. */

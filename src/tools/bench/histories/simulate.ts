@@ -1,4 +1,5 @@
 /** Simulates the clients of a correct register, and returns their Jepsen history. */
+
 import { randomBelow, randomNumbers } from '../../../base/random.js';
 
 export interface Workload {

@@ -2,8 +2,12 @@
  * Microbenchmarks of the engine's inner loops. Where a loop has a simpler reference version, both
  * versions are measured. sample.ts provides the input states.
  */
-import { synod } from '../../../../model/synod.js';
+
 import { PROPERTIES } from '../../../../model/properties/invariants.js';
+import { synod } from '../../../../model/synod.js';
+import { randomSequence } from '../../../base/random.js';
+import { Search } from '../../../engine/paxos/bfs/search.js';
+import { StateTable } from '../../../engine/paxos/bfs/visited.js';
 import {
   createCombinedCheck,
   createStateCheck,
@@ -11,15 +15,15 @@ import {
   loadAcceptorMasks,
   createAcceptorMasks,
 } from '../../../engine/paxos/invariants/invariants.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  buildStateSpace,
+} from '../../../engine/paxos/space/space.js';
 import { successorsOf } from '../../../engine/paxos/space/successors.js';
-import { Search } from '../../../engine/paxos/bfs/search.js';
-import { runToCompletion } from '../../../engine/search-limits.js';
 import { planSweepLayout } from '../../../engine/paxos/sweep/sweep-layout.js';
-import type { TabulatedState, StateSpace } from '../../../engine/paxos/space/space.js';
-import { buildStateSpace } from '../../../engine/paxos/space/space.js';
 import { Sweep } from '../../../engine/paxos/sweep/sweep.js';
-import { StateTable } from '../../../engine/paxos/bfs/visited.js';
-import { randomSequence } from '../../../base/random.js';
+import { runToCompletion } from '../../../engine/search-limits.js';
 import { canonicalEntriesOf, successorSample } from './sample.js';
 
 export interface MicroResult {

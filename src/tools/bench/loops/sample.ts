@@ -1,9 +1,14 @@
 /** Samples realistic states for the microbenchmarks from complete random runs. */
-import { blockOf, rowOffsetInBlock } from '../../../engine/paxos/space/blocks.js';
-import { successorsOf } from '../../../engine/paxos/space/successors.js';
-import type { TabulatedState, StateSpace } from '../../../engine/paxos/space/space.js';
-import { canonicalKeyOf, stateFromKey } from '../../../engine/paxos/space/space.js';
+
 import { randomBelow, randomSequence } from '../../../base/random.js';
+import { blockOf, rowOffsetInBlock } from '../../../engine/paxos/space/blocks.js';
+import {
+  type TabulatedState,
+  type StateSpace,
+  canonicalKeyOf,
+  stateFromKey,
+} from '../../../engine/paxos/space/space.js';
+import { successorsOf } from '../../../engine/paxos/space/successors.js';
 
 /** Returns `count` successors of canonical states. The successors are not canonicalized. */
 export function successorSample(space: StateSpace, count: number): TabulatedState[] {

@@ -2,6 +2,7 @@
  * Provides a build of the current sources, as users would get it. The benchmark measures a copy, so
  * that a concurrent build or edit cannot affect it.
  */
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';

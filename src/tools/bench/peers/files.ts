@@ -1,4 +1,5 @@
 /** Resolves the user's paths, and manages temporary folders. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

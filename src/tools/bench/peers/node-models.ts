@@ -1,6 +1,6 @@
 /** Paxos and two-phase commit as node models, with the same states as their Stateright versions. */
-import { nodeProtocol } from 'paxcheck/model';
-import type { NodeEnvelope, NodeGroup } from 'paxcheck/model';
+
+import { nodeProtocol, type NodeEnvelope, type NodeGroup } from 'paxcheck/model';
 
 const namesOf = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);

@@ -1,11 +1,11 @@
 /** Runs paxcheck's built CLI and library as a user would. The timings include Node's start-up. */
+
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { REPO_ROOT } from './dist.js';
 import { bundleModelProgram } from './models/bundle.js';
 import type { ModelRequest } from './models/main.js';
-import type { ModelSize } from './models/workloads.js';
-import { formsOf } from './models/workloads.js';
+import { type ModelSize, formsOf } from './models/workloads.js';
 import type { BenchAnswer, Contender } from './peers.js';
 import type { Workload } from './workloads.js';
 

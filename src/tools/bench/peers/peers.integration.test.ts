@@ -2,11 +2,11 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { CLI_MAIN } from '../../../testing/cli.js';
 import { modelTask } from '../model-tasks.js';
 import { measureInRounds } from '../rounds.js';
-import { REPO_ROOT } from './dist.js';
-import { QUICK_MODEL_WORKLOADS } from './models/workloads.js';
-import { TempDirs } from './files.js';
-import { stateright } from './stateright.js';
 import { Stopwatch } from '../stopwatch.js';
+import { REPO_ROOT } from './dist.js';
+import { TempDirs } from './files.js';
+import { QUICK_MODEL_WORKLOADS } from './models/workloads.js';
+import { stateright } from './stateright.js';
 import type { Workload } from './workloads.js';
 
 const synodWorkload: Workload = {

@@ -7,6 +7,7 @@
  * model either packs its state into bits by hand or keeps every variable of Paxos.tla. models/ and
  * node-models.ts have the custom models, which measure paxcheck's general engine.
  */
+
 import type { PeerModel } from './models/workloads.js';
 import type { Workload } from './workloads.js';
 

@@ -3,13 +3,14 @@
  * mode, and on the custom models also with breadth-first search. Stateright stores only a hash of
  * each state, so its state count is exact with high probability.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { PeerModel } from './models/workloads.js';
 import type { Contender, Peer, Program } from './peers.js';
-import type { Workload } from './workloads.js';
 import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
+import type { Workload } from './workloads.js';
 
 /**
  * The fastest of the other model checkers. The speed goals of paxcheck are fractions of its time.

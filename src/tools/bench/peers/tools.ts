@@ -2,6 +2,7 @@
  * Finds and runs the external build tools that the benchmarked model checkers need. These runs are
  * not timed.
  */
+
 import { execFile, spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

@@ -1,4 +1,5 @@
 /** Test helpers that detect zstd support and compress data with the `zstd` program. */
+
 import { spawnSync } from 'node:child_process';
 import * as zlib from 'node:zlib';
 

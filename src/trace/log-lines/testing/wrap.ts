@@ -1,4 +1,5 @@
 /** Writes lines as container runtimes and journald store them, for tests. */
+
 import { Buffer } from 'node:buffer';
 
 export type Wrap = (line: string, stream?: string) => string[];

@@ -2,21 +2,23 @@
  * Keeps a colocated node's case possible, whatever the node chooses to promise and vote for. The
  * other acceptors must be able to cause everything in it, helped only by promises that it waits for.
  */
+
 import type { Ballot } from '../../../../model/types.js';
-import type { KnownVote } from '../../table/decisions.js';
-import { knownVotesOf } from '../../table/decisions.js';
+import { type KnownVote, knownVotesOf } from '../../table/decisions.js';
 import { COLOCATED_BALLOTS as notation } from '../../table/notation.js';
 import { distinctBy } from '../../table/role.js';
-import type {
-  ClusterShape,
-  Output,
-  Slot,
-  SlotVote,
-  Step,
-  TestCase,
-  Wait,
+import {
+  type ClusterShape,
+  type Output,
+  type Slot,
+  type SlotVote,
+  type Step,
+  type TestCase,
+  type Wait,
+  OWN_ACCEPTOR,
+  PROMISE_SLOTS,
+  isOwnBallot,
 } from '../../table/steps.js';
-import { OWN_ACCEPTOR, PROMISE_SLOTS, isOwnBallot } from '../../table/steps.js';
 import { Cluster } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import { insertedAt, lastTimelyIndex, otherAcceptors } from './own-acceptor.js';

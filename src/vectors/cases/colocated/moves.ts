@@ -1,7 +1,15 @@
 /** The short sequences of steps with which rivals, clients and acceptors continue a node's case. */
+
 import type { Ballot } from '../../../../model/types.js';
-import type { ClusterShape, Slot, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT, RESTART, TIMEOUT } from '../../table/steps.js';
+import {
+  type ClusterShape,
+  type Slot,
+  type Step,
+  type TestCase,
+  LEADER_COUNT,
+  RESTART,
+  TIMEOUT,
+} from '../../table/steps.js';
 import { Cluster, slotVote } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import { RIVAL_VALUES, SECOND_REQUEST, accepted } from '../leader/run.js';

@@ -1,12 +1,21 @@
 /** Fills a colocated node's replicated log in different ways, and then probes what it has kept. */
-import type { ClusterShape, Slot, Step, TestCase } from '../../table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, LONG_WORD, NOOP, RESTART } from '../../table/steps.js';
+
+import {
+  type ClusterShape,
+  type Slot,
+  type Step,
+  type TestCase,
+  AWKWARD_VALUES,
+  LEADER_COUNT,
+  LONG_WORD,
+  NOOP,
+  RESTART,
+} from '../../table/steps.js';
 import { Cluster, slotVote } from '../leader/cluster.js';
 import { RIVAL_VALUES, SECOND_REQUEST, accepted } from '../leader/run.js';
 import { FIRST_REQUEST, nextBallotWait, proposalWait, refusal } from '../leader/waits.js';
 import { madePossible } from './history.js';
-import type { Move } from './moves.js';
-import { A_TIMEOUT, afterRestart, inTurn, nextBallot, rivalPrepare } from './moves.js';
+import { type Move, A_TIMEOUT, afterRestart, inTurn, nextBallot, rivalPrepare } from './moves.js';
 import { OPENING, colocatedWait } from './own-acceptor.js';
 
 const [RIVAL_VALUE, OTHER_RIVAL_VALUE] = [RIVAL_VALUES[0]!, RIVAL_VALUES[1]!];

@@ -1,18 +1,21 @@
 /** The progress groups in which rivals send their requests to a colocated node. */
+
 import type { Ballot } from '../../../../model/types.js';
-import type {
-  CaseGroup,
-  ClusterShape,
-  Input,
-  SlotVote,
-  Step,
-  TestCase,
-  Wait,
+import {
+  type CaseGroup,
+  type ClusterShape,
+  type Input,
+  type SlotVote,
+  type Step,
+  type TestCase,
+  type Wait,
+  LEADER_COUNT,
+  RESTART,
+  TIMEOUT,
+  progressGroup,
 } from '../../table/steps.js';
-import { LEADER_COUNT, RESTART, TIMEOUT, progressGroup } from '../../table/steps.js';
 import { Cluster, slotVote } from '../leader/cluster.js';
-import type { Setback } from '../leader/recovery.js';
-import { retrying } from '../leader/recovery.js';
+import { type Setback, retrying } from '../leader/recovery.js';
 import { RIVAL_VALUES, withSteps } from '../leader/run.js';
 import { nextBallotWait } from '../leader/waits.js';
 import { answerWait, promiseWait } from './history.js';

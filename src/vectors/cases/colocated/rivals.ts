@@ -2,16 +2,15 @@
  * Delivers rivals' requests to a colocated node at any point of an explored run. The run goes on
  * for some steps, and ends with a probe: inputs whose answers show what the node has kept.
  */
+
 import { range } from '../../../../model/util/lists.js';
-import type { ClusterShape, Step, TestCase } from '../../table/steps.js';
-import { PROMISE_SLOTS } from '../../table/steps.js';
+import { type ClusterShape, type Step, type TestCase, PROMISE_SLOTS } from '../../table/steps.js';
 import { Cluster } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import type { Sampler } from '../leader/sampler.js';
 import { awaitedProposal, madePossible } from './history.js';
-import { lastTimelyIndex } from './own-acceptor.js';
-import type { Move } from './moves.js';
 import {
+  type Move,
   ANOTHER_REQUEST,
   A_REFUSAL,
   A_TIMEOUT,
@@ -29,6 +28,7 @@ import {
   sharesSlot,
   trimmedPromises,
 } from './moves.js';
+import { lastTimelyIndex } from './own-acceptor.js';
 
 export interface RivalPlan {
   /** Whether the simplest run meets both rivals, in every slot that is checked and twice in a row. */

@@ -3,11 +3,11 @@
  * take place one after another and only replies are late. In that order every acceptor can promise
  * every ballot, so the cluster's state consists of the votes cast and the slots trimmed.
  */
+
 import { referenceAcceptor } from '../../../../model/acceptor.js';
 import { allows } from '../../../../model/guard.js';
 import { referenceLeader } from '../../../../model/leader.js';
-import type { Quorums } from '../../../../model/quorum.js';
-import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
+import { type Quorums, includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { Ballot, PromiseMessage } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
 import { valueIndex } from '../../table/role.js';

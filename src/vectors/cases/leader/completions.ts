@@ -2,12 +2,12 @@
  * The ways in which a case continues after a disturbance. Replies arrive one at a time, so each
  * completion passes through a bare minority, where any stale reply that the leader counts shows.
  */
+
 import { range } from '../../../../model/util/lists.js';
-import type { Step } from '../../table/steps.js';
-import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
+import { type Step, LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
 import { rivalProposals } from './explore.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   SECOND_REQUEST,
   currentProposals,
   possibleProposals,

@@ -1,8 +1,8 @@
 /** The unusual events that a case inserts into a run. Each returns undefined where it cannot occur. */
-import type { Input, SlotVote } from '../../table/steps.js';
-import { TIMEOUT } from '../../table/steps.js';
-import type { Run } from './run.js';
+
+import { type Input, type SlotVote, TIMEOUT } from '../../table/steps.js';
 import {
+  type Run,
   SECOND_REQUEST,
   accepted,
   currentProposals,

@@ -1,9 +1,9 @@
 /** Cases in which replies of the leader's latest ballot arrive after a restart, or in its next slot. */
-import type { TestCase } from '../../table/steps.js';
-import { NOOP, RESTART, TIMEOUT } from '../../table/steps.js';
+
+import { type TestCase, NOOP, RESTART, TIMEOUT } from '../../table/steps.js';
 import { slotVote } from './cluster.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   RIVAL_VALUES,
   SECOND_REQUEST,
   accepted,

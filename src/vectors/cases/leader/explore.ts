@@ -2,15 +2,14 @@
  * Explores the undisturbed runs of the model cluster, ballot by ballot. Symmetry reduction treats
  * acceptors with the same past alike. After each step, the frontier is thinned by coverage.
  */
+
 import { membersOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
 import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
 import { distinctBy } from '../../table/role.js';
-import type { Slot, SlotVote } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
-import type { Cluster } from './cluster.js';
-import { slotVote } from './cluster.js';
+import { type Slot, type SlotVote, LEADER_COUNT } from '../../table/steps.js';
+import { type Cluster, slotVote } from './cluster.js';
 import {
   exactReports,
   floorsOf,
@@ -23,8 +22,8 @@ import {
   hasUnheardVote,
   stateOf,
 } from './features.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   RIVAL_VALUES,
   currentProposals,
   hasQuorum,

@@ -1,14 +1,20 @@
 /** The groups with unusual values and ballots. They rename the shortest runs that compare votes. */
+
 import { range } from '../../../../model/util/lists.js';
-import type { CaseGroup, TestCase } from '../../table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, LONG_WORD } from '../../table/steps.js';
+import {
+  type CaseGroup,
+  type TestCase,
+  AWKWARD_VALUES,
+  LEADER_COUNT,
+  LONG_WORD,
+} from '../../table/steps.js';
 import { slotVote } from './cluster.js';
 import { anotherQuorum, finish, withLastTimeout } from './completions.js';
 import { DISTURBANCES } from './disturbances.js';
 import { rivalProposals } from './explore.js';
 import { withDistantRefusals, withValue } from './renamings.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   RIVAL_VALUES,
   SECOND_REQUEST,
   withNextBallot,

@@ -1,9 +1,8 @@
 /** Abstractions of a run, which serve as coverage criteria. None refers to a particular bug. */
-import type { Slot, SlotVote } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
+
+import { type Slot, type SlotVote, LEADER_COUNT } from '../../table/steps.js';
 import type { PromiseInput } from './cluster.js';
-import type { Run } from './run.js';
-import { currentProposals, silentAcceptors, votersOf } from './run.js';
+import { type Run, currentProposals, silentAcceptors, votersOf } from './run.js';
 
 const reportIn = (slot: Slot, { votes }: PromiseInput): SlotVote | undefined =>
   votes.find((vote) => vote.slot === slot);

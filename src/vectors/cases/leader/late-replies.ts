@@ -2,14 +2,20 @@
  * Delivers every kind of reply from an earlier term at every point of a later one. The first majority
  * of the acceptors serves all terms, so a late reply from the last acceptor would enlarge any count.
  */
+
 import { range } from '../../../../model/util/lists.js';
 import { distinctBy } from '../../table/role.js';
-import type { AcceptorReply, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
+import {
+  type AcceptorReply,
+  type Step,
+  type TestCase,
+  LEADER_COUNT,
+  TIMEOUT,
+} from '../../table/steps.js';
 import { rivalProposals } from './explore.js';
 import { awaitedBallot } from './renamings.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   accepted,
   currentProposals,
   possibleProposals,

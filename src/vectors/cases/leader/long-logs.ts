@@ -2,13 +2,12 @@
  * The cases in which promises report 10 and 100 slots. A table must list every slot for every case
  * of its file, so these cases have their own file, with one ballot, one quorum and three values.
  */
+
 import { range } from '../../../../model/util/lists.js';
-import type { CaseGroup, ClusterShape, TestCase } from '../../table/steps.js';
-import { NOOP } from '../../table/steps.js';
-import type { Cluster } from './cluster.js';
-import { slotVote } from './cluster.js';
-import type { Run } from './run.js';
+import { type CaseGroup, type ClusterShape, type TestCase, NOOP } from '../../table/steps.js';
+import { type Cluster, slotVote } from './cluster.js';
 import {
+  type Run,
   RIVAL_VALUES,
   initialRun,
   lastReportedSlot,

@@ -1,6 +1,11 @@
 /** Separates the cases that cannot occur if blocking RPC matches each reply to its call. */
-import type { AcceptorReply, CaseGroup, TestCase } from '../../table/steps.js';
-import { repeatsReplies } from '../../table/steps.js';
+
+import {
+  type AcceptorReply,
+  type CaseGroup,
+  type TestCase,
+  repeatsReplies,
+} from '../../table/steps.js';
 import { awaitedBallot } from './renamings.js';
 
 export const ballotOf = (reply: AcceptorReply): number =>

@@ -2,8 +2,16 @@
  * Rewrites a sample of the safety cases for leaders with the pace of production code. The other
  * cases suit a leader that acts on every timeout, and that keeps a request until it is elected.
  */
-import type { CaseGroup, ClusterShape, Input, Step, TestCase, Wait } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
+
+import {
+  type CaseGroup,
+  type ClusterShape,
+  type Input,
+  type Step,
+  type TestCase,
+  type Wait,
+  LEADER_COUNT,
+} from '../../table/steps.js';
 import { ballotOf } from './matching.js';
 import { awaitedBallot } from './renamings.js';
 import { Sampler } from './sampler.js';

@@ -2,13 +2,12 @@
  * The progress groups in which a leader must work a second time. Each setback has its own group,
  * because a leader must survive all of them. Within a group, cases differ only in what is its choice.
  */
-import type { CaseGroup, ClusterShape } from '../../table/steps.js';
-import { progressGroup } from '../../table/steps.js';
+
+import { type CaseGroup, type ClusterShape, progressGroup } from '../../table/steps.js';
 import { laterSlotGroups } from './later-slots.js';
-import type { Round } from './progress.js';
-import { proposing, roundsOf, roundsWith, withVoteInEveryQuorum } from './progress.js';
-import type { Run } from './run.js';
+import { type Round, proposing, roundsOf, roundsWith, withVoteInEveryQuorum } from './progress.js';
 import {
+  type Run,
   SECOND_REQUEST,
   initialRun,
   stepsOf,
@@ -19,8 +18,7 @@ import {
   withRestart,
   withSteps,
 } from './run.js';
-import type { Phase, Prompt } from './waits.js';
-import { recoveryWait } from './waits.js';
+import { type Phase, type Prompt, recoveryWait } from './waits.js';
 
 /**
  * Each election may add a no-op and copies of a request, and a slot beyond the file's limit ends

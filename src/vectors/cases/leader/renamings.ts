@@ -1,8 +1,8 @@
 /** Rewrites cases in ways that keep them possible: other names, other values, repeats and gaps. */
+
 import { combinationsOf, range } from '../../../../model/util/lists.js';
 import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
-import type { SlotVote, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
+import { type SlotVote, type Step, type TestCase, LEADER_COUNT } from '../../table/steps.js';
 import { proposalWait, refusal } from './waits.js';
 
 const renameAcceptors = (testCase: TestCase, rename: (acceptor: number) => number): TestCase =>

@@ -1,11 +1,25 @@
 /** A run of the model cluster, its projection onto the leader under test, and its ordinary steps. */
+
 import type { Ballot } from '../../../../model/types.js';
-import type { AcceptorReply, ClusterShape, Slot, SlotVote, Step, Wait } from '../../table/steps.js';
-import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
-import type { PromiseInput } from './cluster.js';
-import { Cluster, slotVote } from './cluster.js';
-import type { Refused } from './waits.js';
-import { FIRST_BALLOT_WAIT, FIRST_REQUEST, nextBallotWait, proposalWait } from './waits.js';
+import {
+  type AcceptorReply,
+  type ClusterShape,
+  type Slot,
+  type SlotVote,
+  type Step,
+  type Wait,
+  LEADER_COUNT,
+  NOOP,
+  RESTART,
+} from '../../table/steps.js';
+import { type PromiseInput, Cluster, slotVote } from './cluster.js';
+import {
+  type Refused,
+  FIRST_BALLOT_WAIT,
+  FIRST_REQUEST,
+  nextBallotWait,
+  proposalWait,
+} from './waits.js';
 
 export interface Run {
   readonly cluster: Cluster;

@@ -1,6 +1,6 @@
 /** Makes the deterministic choices that keep the leader files within their size budget. */
-import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow, randomSequence } from '../../../base/random.js';
+
+import { type RandomNumbers, randomBelow, randomSequence } from '../../../base/random.js';
 
 /** Returns the features that an item covers. */
 type Criterion<T> = (item: T) => string | readonly string[];

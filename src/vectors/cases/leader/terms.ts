@@ -3,14 +3,14 @@
  * The runs test what a leader carries from term to term: its next slot, requests and decisions.
  * They wait only for proposals that most designs make, so that most leaders reach the last term.
  */
+
 import { combinationsOf, range } from '../../../../model/util/lists.js';
-import type { Slot, SlotVote } from '../../table/steps.js';
-import { LEADER_COUNT, NOOP } from '../../table/steps.js';
+import { type Slot, type SlotVote, LEADER_COUNT, NOOP } from '../../table/steps.js';
 import { freshFirst, withLastTimeout } from './completions.js';
 import { rivalProposals, trimsOf } from './explore.js';
 import { logShape, reportOrders, reportOrigins } from './features.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   lastSentIn,
   possibleProposals,
   possibleVoters,

@@ -1,11 +1,18 @@
 /** Cases in which a leader's timer, not a refusal, makes it give up a ballot or act on its replies. */
-import type { CaseGroup, ClusterShape, Input, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
+
+import {
+  type CaseGroup,
+  type ClusterShape,
+  type Input,
+  type TestCase,
+  LEADER_COUNT,
+  TIMEOUT,
+} from '../../table/steps.js';
 import { slotVote } from './cluster.js';
 import { splitByMatching } from './matching.js';
 import { PACE_GROUP, withLateRequests } from './pace.js';
-import type { Run } from './run.js';
 import {
+  type Run,
   SECOND_REQUEST,
   initialRun,
   withAllPromises,

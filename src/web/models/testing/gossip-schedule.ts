@@ -1,4 +1,5 @@
 /** A handwritten schedule with every kind of action, whose texts all hold markup. */
+
 import type { NodeAction, RecordedStep, Schedule } from '../../../schedule/schedule.js';
 
 export const MARKUP = '</script><img src=x onerror=alert(1)>';

@@ -1,4 +1,5 @@
 /** A small node model's report, as `explore --module FILE --json --verbose` prints it. */
+
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../../../model/nodes/types.js';
 import { moduleModel } from '../../../report/explore/general/module-report.js';

@@ -1,6 +1,6 @@
 /** Writes a run in the notation of links. */
-import type { ClusterConfig } from '../config.js';
-import { DEFAULT_CONFIG, normalizeConfig } from '../config.js';
+
+import { type ClusterConfig, DEFAULT_CONFIG, normalizeConfig } from '../config.js';
 import { parseRunAction } from '../run-action.js';
 import type { Run } from '../run.js';
 

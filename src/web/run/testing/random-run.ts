@@ -2,12 +2,17 @@
  * Generates random runs for tests. Every step is an enabled action or the loss of a deliverable
  * message.
  */
+
 import { actionsOf, isEnabled, take } from '../../../../model/synod.js';
+import {
+  type ClusterConfig,
+  DEFAULT_CONFIG,
+  availableMutants,
+  protocolOf,
+  normalizeConfig,
+} from '../config.js';
 import type { RunAction } from '../run-action.js';
-import type { ClusterConfig } from '../config.js';
-import { DEFAULT_CONFIG, availableMutants, protocolOf, normalizeConfig } from '../config.js';
-import type { Run } from '../run.js';
-import { clusterAt, executeRun } from '../run.js';
+import { type Run, clusterAt, executeRun } from '../run.js';
 
 /**
  * Builds a run from random numbers in [0, 1). The first three numbers select the cluster

@@ -3,8 +3,19 @@
  * calls its own acceptor directly, skips the slots that it has decided, and resends before it gives
  * up a ballot.
  */
-import type { Accept, Accepted, Disk, Membership, Message, Nack, Prepare } from './types.js';
-import type { Process, Promised, Vote } from './types.js';
+
+import type {
+  Accept,
+  Accepted,
+  Disk,
+  Membership,
+  Message,
+  Nack,
+  Prepare,
+  Process,
+  Promised,
+  Vote,
+} from './types.js';
 
 type JournalEntry =
   | { type: 'promised'; ballot: number }

@@ -2,8 +2,17 @@
  * A Multi-Paxos leader, written as a class. It keeps a window of proposals in flight, resends them
  * once, remembers decisions across its terms, and requeues the commands that lost their slot.
  */
-import type { Accepted, Disk, Membership, Message, Nack, Process, Promised } from './types.js';
-import type { Vote } from './types.js';
+
+import type {
+  Accepted,
+  Disk,
+  Membership,
+  Message,
+  Nack,
+  Process,
+  Promised,
+  Vote,
+} from './types.js';
 
 const WINDOW = 16;
 

@@ -2,6 +2,7 @@
  * A Multi-Paxos leader after "Paxos Made Moderately Complex". Its scouts and commanders are
  * generators. It assigns slots before phase 1, and keeps its proposals from one ballot to the next.
  */
+
 import type { Disk, Membership, Message, Process, Vote } from './types.js';
 
 type Task = Generator<void, void, Message & { from: string }>;

@@ -2,8 +2,18 @@
  * A colocated Multi-Paxos node, written with closures. Its leader and its acceptor share one ballot
  * and one replicated log, and it counts its own promise and vote without a message.
  */
-import type { Accept, Accepted, Disk, Membership, Message, Prepare } from './types.js';
-import type { Process, Promised, Vote } from './types.js';
+
+import type {
+  Accept,
+  Accepted,
+  Disk,
+  Membership,
+  Message,
+  Prepare,
+  Process,
+  Promised,
+  Vote,
+} from './types.js';
 
 export function start({ node, nodes, leaders }: Membership, disk: Disk): Process {
   const majority = Math.floor(nodes.length / 2) + 1;

@@ -1,26 +1,26 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import type { ConfigurationBug } from '../../../../testing/multi-paxos-simulator.js';
+import { randomNumbers } from '../../../../base/random.js';
 import {
+  type ConfigurationBug,
   CONFIGURATION_BUGS,
   configuredHeader,
   logRun,
 } from '../../../../testing/multi-paxos-simulator.js';
-import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { EpochConfigureEvent } from '../../../../trace/wire/slots.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import { acceptorsOf, compileTrace, quorumsOf } from '../../../rules/compile.js';
-import { Configurations } from './configurations.js';
-import { toQuorumRule } from '../../../symbols/member-quorums.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
-import { checkMultiPaxos, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
-import { StreamingChecker } from '../stream/streaming-checker.js';
-import { SlotProjector } from '../slots/slot-traces.js';
-import { namedSlotsOf } from '../slots/projection.js';
+import { acceptorsOf, compileTrace, quorumsOf } from '../../../rules/compile.js';
 import { shrink } from '../../../shrink.js';
+import { toQuorumRule } from '../../../symbols/member-quorums.js';
+import { checkMultiPaxos, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
+import { namedSlotsOf } from '../slots/projection.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { StreamingChecker } from '../stream/streaming-checker.js';
+import { Configurations } from './configurations.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : 50;
 const EVENT_KINDS = configuredHeader('').complete;

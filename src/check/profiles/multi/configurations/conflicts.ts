@@ -2,10 +2,16 @@
  * Determines the safety impact of configuration conflicts: nodes that disagree may use quorums that
  * do not intersect.
  */
+
 import type { Configuration } from '../../../../../model/configuration.js';
+import {
+  type AcceptorSet,
+  type Quorums,
+  disjointQuorums,
+  membersOf,
+  sizeOf,
+} from '../../../../../model/quorum.js';
 import { sameConfiguration } from '../../../../../model/rules/log-rules.js';
-import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
-import { disjointQuorums, membersOf, sizeOf } from '../../../../../model/quorum.js';
 import type { QuorumRule, Role, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Resolution } from '../../../evidence/resolution.js';

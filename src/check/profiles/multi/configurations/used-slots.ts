@@ -1,4 +1,5 @@
 /** Tracks which slots have been used, meaning that some node proposed, voted or decided in them. */
+
 import { SLOT_KINDS } from '../../../../trace/wire/slots.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 

@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { RandomNumbers } from '../../../../base/random.js';
-import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { type RandomNumbers, randomBelow, randomSequence } from '../../../../base/random.js';
 import { logHeader } from '../../../../trace-generator/headers.js';
 import { eventsOf } from '../../../../trace-generator/notation.js';
 import { positionInTrace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Trust } from '../../../evidence/types.js';
-import type { CheckResult } from '../../../pipeline.js';
-import { checkNodeLogs } from '../../../pipeline.js';
+import { type CheckResult, checkNodeLogs } from '../../../pipeline.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 30 : 150;
 const NODES = ['n1', 'n2', 'n3'];

@@ -7,11 +7,11 @@
  * a rule when it comes first, no interleaving is valid. cycles.test.ts compares this with trying
  * every interleaving.
  */
+
 import { loggedEventOf } from '../../../../trace/logged-event.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import type { Visibility } from '../../../diagnosis/classify.js';
-import { createClassifyingContext } from '../../../diagnosis/classify.js';
+import { type Visibility, createClassifyingContext } from '../../../diagnosis/classify.js';
 import type { Resolution } from '../../../evidence/resolution.js';
 import type { MergedTrace, PhaseOf, WaitChain } from '../../../ordering/linearize.js';
 import { needsEvent, rootCauses } from '../../../ordering/root-causes.js';

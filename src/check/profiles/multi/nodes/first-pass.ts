@@ -2,22 +2,21 @@
  * The first pass over per-node Multi-Paxos logs: merges them and feeds the events to the streaming
  * checker.
  */
-import type { Limits } from '../../../evidence/limits.js';
-import { limitOf } from '../../../evidence/limits.js';
+
 import { LimitError } from '../../../../base/base.js';
-import type { SourcePosition } from '../../../../trace/parse/errors.js';
-import { traceError } from '../../../../trace/parse/errors.js';
+import { type SourcePosition, traceError } from '../../../../trace/parse/errors.js';
 import { RunReader } from '../../../../trace/run-reader.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { OrderConstraints } from './slot-orders.js';
-import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { type Limits, limitOf } from '../../../evidence/limits.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import { mergeNodes } from '../../../ordering/merge.js';
 import { LOOKAHEAD_EVENTS } from '../../../ordering/root-causes.js';
+import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import type { Deadlock } from './cycles.js';
 import { MultiPaxosMergePolicy } from './merge.js';
+import type { OrderConstraints } from './slot-orders.js';
 
 /** The multiplier that packs a file index and a line number into one number. */
 const LINES_PER_FILE = 2 ** 40;

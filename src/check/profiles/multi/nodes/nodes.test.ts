@@ -1,24 +1,28 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
-import type { LogBug } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
-import { traceIn } from '../../../../testing/stored.nodejs.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
+import {
+  LOG_BUGS,
+  logHeader,
+  logRun,
+  type LogBug,
+} from '../../../../testing/multi-paxos-simulator.js';
+import { traceIn } from '../../../../testing/stored.nodejs.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import type { CheckOptions } from '../../../pipeline.js';
-import { check, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
-import { compileTrace } from '../../../rules/compile.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
-import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
+import type { CheckOptions } from '../../../pipeline.js';
+import { compileTrace } from '../../../rules/compile.js';
+import { isContradiction } from '../../../single-decree/hidden-events.js';
+import { check, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
-import { projectOntoSlot, namedSlotsOf } from '../slots/projection.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
+import { projectOntoSlot, namedSlotsOf } from '../slots/projection.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
 /**

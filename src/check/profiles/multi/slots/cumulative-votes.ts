@@ -2,6 +2,7 @@
  * Works out which slots a cumulative vote newly covers. A cumulative vote is an `accepted` event
  * that votes for all of a ballot's proposals up to slot `upto`.
  */
+
 import type { Ballot } from '../../../../../model/types.js';
 import { findFirstIndex } from '../../../../../model/util/lists.js';
 

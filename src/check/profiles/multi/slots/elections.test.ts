@@ -1,15 +1,14 @@
-import { impactOf } from '../../../types/analysis.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { readDecision } from '../../../single-decree/reading.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
 import { compileTrace, MAX_BALLOTS_PER_DECISION } from '../../../rules/compile.js';
 import { isSafetyFinding } from '../../../rules/finding.js';
-import type { SlotTrace } from './slot-traces.js';
-import { SlotProjector } from './slot-traces.js';
+import { readDecision } from '../../../single-decree/reading.js';
+import { impactOf } from '../../../types/analysis.js';
+import { type SlotTrace, SlotProjector } from './slot-traces.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 150 : 5_000;
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];

@@ -10,9 +10,9 @@
  * all votes and all proposals are never archived. Nor is the highest ballot that each acceptor has
  * led, which the rules for substitute reports read.
  */
+
 import type { Ballot, PromiseMessage } from '../../../../../model/types.js';
-import type { BallotOwner } from '../../../rules/node-facts.js';
-import { highestLedBallot } from '../../../rules/node-facts.js';
+import { type BallotOwner, highestLedBallot } from '../../../rules/node-facts.js';
 import type { CheckState } from '../../../rules/state.js';
 
 /** The phase 1 events of one ballot. */

@@ -3,6 +3,7 @@
  * An event with `slot` belongs to that slot only. An event without it belongs to all slots, or to
  * those from `from` to `upto`.
  */
+
 import type {
   AcceptedEvent,
   Index,

@@ -1,4 +1,5 @@
 /** The storage of the slot state cache, which consecutive runs may share. */
+
 import { ListIds } from './list-ids.js';
 
 /**

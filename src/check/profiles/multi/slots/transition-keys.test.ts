@@ -3,8 +3,7 @@ import { buildHeader } from '../../../../testing/traces.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { NodeFacts } from '../../../rules/node-facts.js';
 import { keyOfValue, StreamingSymbols } from '../../../symbols/streaming-symbols.js';
-import type { TransitionKey } from './transition-keys.js';
-import { TransitionKeys } from './transition-keys.js';
+import { type TransitionKey, TransitionKeys } from './transition-keys.js';
 
 const HEADER = buildHeader({ profile: 'multi', complete: ['propose'] });
 

@@ -1,11 +1,14 @@
 /** Tracks how far each node has trimmed its replicated log. */
+
 import { votesWithBallot } from '../../../../trace/wire/promise-votes.js';
 import type { PromiseEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { Compaction, NodeCompaction } from '../../../rules/forgotten-votes.js';
-import { NO_COMPACTION } from '../../../rules/forgotten-votes.js';
+import {
+  type Compaction,
+  type NodeCompaction,
+  NO_COMPACTION,
+} from '../../../rules/forgotten-votes.js';
 import { lastSlotOf, namedSlotsOf } from './projection.js';
-import type { Coverage } from './trimmed-prefix.js';
-import { TrimmedPrefix } from './trimmed-prefix.js';
+import { type Coverage, TrimmedPrefix } from './trimmed-prefix.js';
 
 export const reportedSlotsOf = ({
   slot,

@@ -1,6 +1,10 @@
 /** Applies `survivesTrim` to the votes that one acceptor casts and reports. */
-import type { DroppedVote, LateVote } from '../../../../../model/trimming/guard.js';
-import { survivesTrim } from '../../../../../model/trimming/guard.js';
+
+import {
+  type DroppedVote,
+  type LateVote,
+  survivesTrim,
+} from '../../../../../model/trimming/guard.js';
 
 /** The slots in which a promise must report the acceptor's votes, and those that it names. */
 export interface Coverage {

@@ -3,8 +3,8 @@
  * prepares and promises. These slots form ranges. All slots of a range have seen the same events,
  * so they share one state.
  */
-import { NO_BALLOTS } from './slot-ballots.js';
-import type { SlotBallots } from './slot-ballots.js';
+
+import { NO_BALLOTS, type SlotBallots } from './slot-ballots.js';
 import type { CanonicalState, SlotState, TransitionOutcome } from './state-cache.js';
 
 /**

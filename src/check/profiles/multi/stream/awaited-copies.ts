@@ -2,13 +2,11 @@
  * The first pass over per-node traces takes an `accepted` for a stored decision before it sees
  * whether the node's own decision follows. If none does, the slot becomes suspect here.
  */
+
 import type { AcceptedEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { NextStep } from '../../../rules/awaited-decisions.js';
-import type { Learning } from '../../../rules/outside-facts.js';
-import { withOutsideFacts } from '../../../rules/outside-facts.js';
-import { AwaitedDecisions, entryKeyOf } from '../../../rules/awaited-decisions.js';
-import type { CheckerContext } from '../../../rules/context.js';
-import { markException } from '../../../rules/context.js';
+import { type NextStep, AwaitedDecisions, entryKeyOf } from '../../../rules/awaited-decisions.js';
+import { type CheckerContext, markException } from '../../../rules/context.js';
+import { type Learning, withOutsideFacts } from '../../../rules/outside-facts.js';
 import type { TransitionOutcome } from '../slots/state-cache.js';
 import type { CandidateViolations } from './candidate-violations.js';
 

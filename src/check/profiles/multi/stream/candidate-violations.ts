@@ -1,4 +1,5 @@
 /** The slots of a replicated log in which a rule may be violated. Their events are examined in a second pass. */
+
 import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Ballot } from '../../../../../model/types.js';

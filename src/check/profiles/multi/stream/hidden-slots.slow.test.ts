@@ -1,22 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
-import type { Trace, TracedEvent } from '../../../../trace/trace.js';
-import { consumeTraces } from '../../../../trace/trace.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
+import { type Trace, type TracedEvent, consumeTraces } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import { check, finishAll } from '../../../testing/harness.js';
-import { compileTrace } from '../../../rules/compile.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
-import { isContradiction } from '../../../single-decree/hidden-events.js';
-import { HiddenEventSlots, SEARCH_LIMITS } from './hidden-slots.js';
-import type { ReadTrace } from '../../../read.js';
-import { createCheckingConsumer } from '../../../read.js';
-import { SlotProjector } from '../slots/slot-traces.js';
-import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
+import { type ReadTrace, createCheckingConsumer } from '../../../read.js';
+import { compileTrace } from '../../../rules/compile.js';
 import { shrink } from '../../../shrink.js';
+import { isContradiction } from '../../../single-decree/hidden-events.js';
+import { check, finishAll } from '../../../testing/harness.js';
+import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { HiddenEventSlots, SEARCH_LIMITS } from './hidden-slots.js';
 
 const EVENT_KINDS = logHeader('').complete;
 

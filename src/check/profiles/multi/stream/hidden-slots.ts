@@ -10,10 +10,10 @@
  * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
  * hidden-slots.slow.test.ts compares the outcome with searching every slot's own trace.
  */
-import type { Limits } from '../../../evidence/limits.js';
-import { scaledByLimit } from '../../../evidence/limits.js';
-import type { UnsearchedCause } from '../../../types/result.js';
+
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { type Limits, scaledByLimit } from '../../../evidence/limits.js';
+import type { UnsearchedCause } from '../../../types/result.js';
 
 /**
  * No slot is searched for unlogged events if the trace has more events or slots than these limits.

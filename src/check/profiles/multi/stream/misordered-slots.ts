@@ -4,6 +4,7 @@
  * prerequisite. That is no contradiction if an earlier copy of the prerequisite may be unlogged.
  * In total order, the same happens to a batch with a request that is logged only when it is retried.
  */
+
 import { attributesOf, hasTrait } from '../../../../../model/rules/attributes.js';
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';

@@ -2,6 +2,7 @@
  * One slot may not show who leads a ballot, and then presumes it of the only node that answers it.
  * The slot becomes suspect if, in the whole replicated log, only other nodes send in that ballot.
  */
+
 import { allows } from '../../../../../model/guard.js';
 import { leadsBallot } from '../../../../../model/rules/own-steps.js';
 import type { Ballot } from '../../../../../model/types.js';
@@ -10,8 +11,8 @@ import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { ABSENT_LEADER } from '../../../rules/ballot-leaders.js';
 import { withOutsideFacts } from '../../../rules/outside-facts.js';
-import type { SlotTransition } from '../slots/state-cache.js';
 import type { StreamingSymbols } from '../../../symbols/streaming-symbols.js';
+import type { SlotTransition } from '../slots/state-cache.js';
 import type { CandidateViolations } from './candidate-violations.js';
 
 interface Presumption extends TracedEvent {

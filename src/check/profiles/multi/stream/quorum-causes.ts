@@ -1,4 +1,5 @@
 /** Recognises the slots that only repeat the use of an undeclared quorum. */
+
 import { setOf } from '../../../../../model/quorum.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { isDecisionKind } from '../../../clients/verbatim.js';

@@ -2,13 +2,13 @@
  * Ends the first pass over a Multi-Paxos trace, and selects the slots whose events the second pass
  * collects.
  */
-import { limitOf, scaledByLimit } from '../../../evidence/limits.js';
+
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { limitOf, scaledByLimit } from '../../../evidence/limits.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
 import { mayNeedUnloggedProposal } from '../../../single-decree/remembered-proposals.js';
-import type { CandidateViolation } from './candidate-violations.js';
-import { HARM } from './candidate-violations.js';
+import { type CandidateViolation, HARM } from './candidate-violations.js';
 import type { StreamingChecker } from './streaming-checker.js';
 
 export interface FirstPass {

@@ -2,15 +2,14 @@
  * Analyses the selected slots of a replicated log, each as a separate instance of single-decree
  * Paxos.
  */
+
 import { hasTrait } from '../../../../../model/rules/attributes.js';
-import { limitOf } from '../../../evidence/limits.js';
-import type { Analysis } from '../../../types/analysis.js';
-import { hasCounterexample } from '../../../types/analysis.js';
-import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
-import type { DecisionOptions } from '../../../single-decree/decision.js';
-import { analyzeDecision } from '../../../single-decree/decision.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
+import { limitOf } from '../../../evidence/limits.js';
 import type { Finding } from '../../../rules/finding.js';
+import { type DecisionOptions, analyzeDecision } from '../../../single-decree/decision.js';
+import { type Analysis, hasCounterexample } from '../../../types/analysis.js';
+import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 
 export interface SlotAnalysis extends Analysis {

@@ -1,23 +1,27 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
-import type { LogBug } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
+import {
+  LOG_BUGS,
+  logHeader,
+  logRun,
+  type LogBug,
+} from '../../../../testing/multi-paxos-simulator.js';
+import { traceIn } from '../../../../testing/stored.nodejs.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { compileTrace } from '../../../rules/compile.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
+import { compileTrace } from '../../../rules/compile.js';
 import { checkMultiPaxos } from '../../../testing/harness.js';
 import { uncutLog } from '../../../testing/log.js';
 import { singleFile } from '../../../testing/ndjson.js';
 import { MUTANTS } from '../../../testing/network.js';
 import { simulate } from '../../../testing/simulate.js';
-import { traceIn } from '../../../../testing/stored.nodejs.js';
-import { StreamingChecker } from './streaming-checker.js';
 import type { StreamingCheckerOptions } from '../slots/limits.js';
-import { SlotProjector } from '../slots/slot-traces.js';
 import { namedSlotsOf } from '../slots/projection.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { StreamingChecker } from './streaming-checker.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 4_000 : 150;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { buildHeader } from '../../../../testing/traces.js';
 import { nodesWith } from '../../../../trace-generator/headers.js';
-import { check } from '../../../testing/harness.js';
-import type { CheckResult } from '../../../pipeline.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { CheckResult } from '../../../pipeline.js';
+import { check } from '../../../testing/harness.js';
 
 const acceptors = ['a1', 'a2', 'a3'];
 const header = buildHeader({

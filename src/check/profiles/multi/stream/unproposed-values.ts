@@ -1,4 +1,5 @@
 /** Finds the slots whose proposals may violate validity. */
+
 import type { ProposedValues } from '../../../service/slotless-values.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { SlotStateCache } from '../slots/state-cache.js';

@@ -4,6 +4,7 @@
  * covers the slot without reporting a vote that a leader may need,
  * or puts its floor above the slot although nothing is chosen there.
  */
+
 import type { AcceptorSet } from '../../../../../model/quorum.js';
 import type { PromiseEvent } from '../../../../trace/wire/wire.js';
 import { lastSlotOf, namedSlotsOf } from '../slots/projection.js';

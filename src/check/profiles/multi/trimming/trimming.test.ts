@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import { ACCEPTORS } from '../../../../trace-generator/headers.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { CheckResult } from '../../../pipeline.js';
-import { checkNodeLogs } from '../../../pipeline.js';
+import { type CheckResult, checkNodeLogs } from '../../../pipeline.js';
 import { checkMultiPaxos, checkWithBlindSpots } from '../../../testing/harness.js';
 
 const NODES = ['n1', 'n2', 'n3'];

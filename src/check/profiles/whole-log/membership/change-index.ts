@@ -3,10 +3,10 @@
  * segment and not to a node, so every log that has the entry has the change, whether it got the
  * entry through a vote, a snapshot or a restart, and a log that is truncated loses it.
  */
+
 import { configurationInForce } from '../../../../../model/configuration.js';
 import type { Ballot } from '../../../../../model/types.js';
-import type { LogSegment, SharedLog } from '../shared-log.js';
-import { logPrefix } from '../shared-log.js';
+import { type LogSegment, type SharedLog, logPrefix } from '../shared-log.js';
 import type { NamedVoters } from './voters.js';
 
 export interface LoggedChange {

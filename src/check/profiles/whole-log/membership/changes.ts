@@ -1,10 +1,10 @@
 /** Checks and applies the events that change a node's configuration. */
+
 import { isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
 import type { ConfigureEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState } from '../ballot-states.js';
 import { updateChosenLog } from '../learners.js';
-import type { SharedLog } from '../shared-log.js';
-import { toComparableLogs } from '../shared-log.js';
+import { type SharedLog, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import type { LoggedChange } from './change-index.js';
 import {

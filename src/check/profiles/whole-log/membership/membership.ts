@@ -2,16 +2,14 @@
  * Tracks the configuration in force at each node and at the leader of each ballot. changes.ts checks
  * the events that alter it.
  */
+
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
-import type { Activation } from '../../../../../model/whole-log/membership.js';
-import { activePosition } from '../../../../../model/whole-log/membership.js';
+import { type Activation, activePosition } from '../../../../../model/whole-log/membership.js';
 import type { BallotState } from '../ballot-states.js';
 import type { SharedLog } from '../shared-log.js';
 import type { WholeLogSymbols } from '../symbols.js';
-import type { LoggedChange } from './change-index.js';
-import { ChangeIndex } from './change-index.js';
-import type { NamedVoters } from './voters.js';
-import { VotersTable } from './voters.js';
+import { type LoggedChange, ChangeIndex } from './change-index.js';
+import { type NamedVoters, VotersTable } from './voters.js';
 
 export interface ActiveConfiguration {
   readonly voters: NamedVoters;

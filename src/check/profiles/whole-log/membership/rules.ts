@@ -1,10 +1,12 @@
 /** Applies the model's membership guards to the checker's state, and words their findings. */
-import { allows } from '../../../../../model/guard.js';
-import type { Guard } from '../../../../../model/guard.js';
+
+import { allows, type Guard } from '../../../../../model/guard.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import { quorumsIntersect } from '../../../../../model/rules/cluster-rules.js';
-import type { ConfigureContext } from '../../../../../model/rules/log-rules.js';
-import { configurationOfSlot } from '../../../../../model/rules/log-rules.js';
+import {
+  type ConfigureContext,
+  configurationOfSlot,
+} from '../../../../../model/rules/log-rules.js';
 import {
   activationIsDue,
   commitBeforeChange,
@@ -18,12 +20,10 @@ import { commonPrefixLength } from '../../../../../model/whole-log/whole-log.js'
 import type { ConfigureEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState } from '../ballot-states.js';
 import { omittedField } from '../reconstruction/logs.js';
-import type { SharedLog } from '../shared-log.js';
-import { toComparableLogs } from '../shared-log.js';
+import { type SharedLog, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import type { LoggedChange } from './change-index.js';
-import type { ActiveConfiguration } from './membership.js';
-import { appliedLengthOf } from './membership.js';
+import { type ActiveConfiguration, appliedLengthOf } from './membership.js';
 import type { NamedVoters } from './voters.js';
 
 // These two guards are shared with `multi`. Here a guard's first key must be the rule's id.

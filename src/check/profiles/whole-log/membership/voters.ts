@@ -3,10 +3,9 @@
  * configurations share one object, so they can be compared by identity and their quorums are built
  * only once.
  */
-import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
-import { setOf } from '../../../../../model/quorum.js';
-import type { Voters } from '../../../../../model/whole-log/membership.js';
-import { majorityVoters } from '../../../../../model/whole-log/membership.js';
+
+import { type AcceptorSet, type Quorums, setOf } from '../../../../../model/quorum.js';
+import { type Voters, majorityVoters } from '../../../../../model/whole-log/membership.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { ConfigureEvent, QuorumRule } from '../../../../trace/wire/wire.js';
 import { quorumsOf } from '../../../rules/compile.js';

@@ -1,6 +1,6 @@
 /** Checks per-node traces while they are merged, because the order depends on the checker's state. */
-import type { PartEvent } from '../../../../trace/node-cursor.js';
-import { NodeCursor } from '../../../../trace/node-cursor.js';
+
+import { type PartEvent, NodeCursor } from '../../../../trace/node-cursor.js';
 import type { JoinedParts } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';

@@ -2,20 +2,18 @@
  * The policy by which the per-node traces of a whole-log protocol are merged. An event is ready when
  * its prerequisites (prerequisites.ts) have been merged.
  */
+
 import type { NodeCursor, PartEvent } from '../../../../trace/node-cursor.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
-import type { MergePolicy } from '../../../ordering/merge.js';
-import { sortCursors } from '../../../ordering/merge.js';
+import { type MergePolicy, sortCursors } from '../../../ordering/merge.js';
 import type { Boundary } from '../boundary.js';
 import { describeMissingEvents } from '../missing.js';
 import { coveredLengthOf } from '../service/covered-length.js';
 import type { WholeLogCheckerState } from '../state.js';
-import type { Head } from './prerequisites.js';
-import { Prerequisites } from './prerequisites.js';
-import type { RunSummary } from './sent-messages.js';
-import { SentMessages } from './sent-messages.js';
+import { type Head, Prerequisites } from './prerequisites.js';
+import { type RunSummary, SentMessages } from './sent-messages.js';
 
 /** The causal order of event kinds within one ballot and log length. */
 const KIND_ORDER = ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided', 'configure'];

@@ -28,11 +28,14 @@
  * for a node. `awaitsProposal`, `awaitsConflict` and `mayFollowLaterEvent` therefore delay an event
  * further. They are only preferences: if every node is blocked, such an event is merged anyway.
  */
-import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
-import { includesQuorum } from '../../../../../model/quorum.js';
+
+import { type AcceptorSet, type Quorums, includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
-import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
-import { commonPrefixLength, compareEnds } from '../../../../../model/whole-log/whole-log.js';
+import {
+  type LogEnd,
+  commonPrefixLength,
+  compareEnds,
+} from '../../../../../model/whole-log/whole-log.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { AcceptEvent, PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';

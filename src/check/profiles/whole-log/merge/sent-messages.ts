@@ -1,6 +1,6 @@
 /** Summarizes the messages that a set of events has sent, in a few numbers for each ballot. */
-import type { AcceptorSet } from '../../../../../model/quorum.js';
-import { includesQuorum } from '../../../../../model/quorum.js';
+
+import { type AcceptorSet, includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';

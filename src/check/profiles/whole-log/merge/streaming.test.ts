@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Trace } from '../../../../trace/trace.js';
-import { positionInTrace, readTraces } from '../../../../trace/trace.js';
-import type { CheckResult } from '../../../pipeline.js';
-import { checkNodeLogsWith, checkNodeTraces } from '../../../pipeline.js';
+import { type Trace, positionInTrace, readTraces } from '../../../../trace/trace.js';
+import { type CheckResult, checkNodeLogsWith, checkNodeTraces } from '../../../pipeline.js';
 import type { CheckProfile, NodeLog } from '../../../types/profile.js';
 import { wholeLogProfile } from '../whole-log.js';
 import { analyzeWholeLogStreams } from './streaming.js';

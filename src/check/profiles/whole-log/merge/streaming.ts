@@ -4,8 +4,9 @@
  * third pass repeats the merge to collect them. streaming.test.ts compares the result with that of
  * the merge in memory.
  */
-import type { SourcePosition } from '../../../../trace/parse/errors.js';
+
 import type { PartEvent } from '../../../../trace/node-cursor.js';
+import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { assertSameRun } from '../../../../trace/parts.js';
 import { RunReader } from '../../../../trace/run-reader.js';
 import type { Trace, TracedEvent } from '../../../../trace/trace.js';

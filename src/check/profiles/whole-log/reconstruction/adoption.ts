@@ -1,8 +1,8 @@
 /** Determines which replicated log a new leader adopted. */
+
 import { includesQuorum } from '../../../../../model/quorum.js';
 import { NO_BALLOT } from '../../../../../model/types.js';
-import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
-import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
+import { type LogEnd, compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState, ReceivedPromise } from '../ballot-states.js';
 import { endOfSharedLog } from '../shared-log.js';

@@ -3,8 +3,9 @@
  * correct node may use in a counterexample. A counterexample proposes no further membership change.
  * Where the trace leaves open whether a node may lead, that node does not lead.
  */
-import type { Quorums } from '../../../../../model/quorum.js';
+
 import { allows } from '../../../../../model/guard.js';
+import type { Quorums } from '../../../../../model/quorum.js';
 import { configurationIsCurrent } from '../../../../../model/whole-log/membership.js';
 import type { BallotState } from '../ballot-states.js';
 import type { LoggedChange } from '../membership/change-index.js';

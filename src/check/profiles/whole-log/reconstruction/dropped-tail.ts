@@ -2,13 +2,16 @@
  * A Raft follower may delete a conflicting tail when it refuses an append, or crash before it has
  * appended. No event says so, and the next one that states the log's length shows it.
  */
+
 import { mayDropTail } from '../../../../../model/whole-log/conflicting-tail.js';
-import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
-import { commonPrefixLength, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
+import {
+  type LogEnd,
+  commonPrefixLength,
+  isLogPrefixOf,
+} from '../../../../../model/whole-log/whole-log.js';
 import { markException } from '../../../rules/context.js';
 import type { NodeState } from '../run-state.js';
-import type { SharedLog } from '../shared-log.js';
-import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
+import { type SharedLog, endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 
 /**

@@ -3,18 +3,23 @@
  * ever had. The search for a violation's safety impact starts from these logs, so they must be the
  * logs that the trace shows, and not those that a correct node would hold.
  */
-import type { Ballot } from '../../../../../model/types.js';
-import { NO_BALLOT } from '../../../../../model/types.js';
-import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
+
+import { type Ballot, NO_BALLOT } from '../../../../../model/types.js';
 import {
+  type LogEnd,
   commonPrefixLength,
   compareEnds,
   isLogPrefixOf,
 } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptedEvent, ChosenEvent, DecidedEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../../evidence/types.js';
-import type { LogSegment, SharedLog } from '../shared-log.js';
-import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
+import {
+  type LogSegment,
+  type SharedLog,
+  endOfSharedLog,
+  logPrefix,
+  toComparableLogs,
+} from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 
 /** The `rivalIndex` of entries that no leader wrote. Second leaders have the index 1. */

@@ -2,13 +2,13 @@
  * A leader may send entries before it stores them, and lose them in a crash. If its `restart` lists
  * no log, the next event that states the log's length shows what it has recovered.
  */
+
 import { compareEnds, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent, PromiseEvent } from '../../../../trace/wire/wire.js';
-import type { SharedLog } from '../shared-log.js';
-import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
+import { markException } from '../../../rules/context.js';
+import { type SharedLog, endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import { dropConflictingTail } from './dropped-tail.js';
-import { markException } from '../../../rules/context.js';
 
 /** Gives the node this log, if it lacks only entries that the node sent and never voted for. */
 export function recoverWithoutUnstored(

@@ -1,12 +1,11 @@
 /** Checks that the entries on which a snapshot, trim, read, reply or command relies are chosen. */
-import type { Guard } from '../../../../../model/guard.js';
-import { allows } from '../../../../../model/guard.js';
+
+import { type Guard, allows } from '../../../../../model/guard.js';
 import { commonPrefixLength, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { PassedOverLines } from '../../../evidence/passed-over.js';
 import type { PassedOver } from '../../../evidence/types.js';
-import type { SharedLog } from '../shared-log.js';
-import { logPrefix, toComparableLogs } from '../shared-log.js';
+import { type SharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import { describeUnchosenEntry } from '../unchosen-entries.js';
 

@@ -1,4 +1,5 @@
 /** Correct Raft runs with snapshots, reads and clients, whole and with parts of their logs cut. */
+
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import {
@@ -8,8 +9,7 @@ import {
   RECONSTRUCTED_KINDS,
 } from '../../../../testing/traces.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import type { CheckResult } from '../../../pipeline.js';
-import { checkNodeTraces, checkTrace } from '../../../pipeline.js';
+import { type CheckResult, checkNodeTraces, checkTrace } from '../../../pipeline.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const RUN_COUNT = process.env.PAXCHECK_SLOW === undefined ? 10 : 100;

@@ -3,13 +3,13 @@
  * position, so its content is known only if its leader logged the request with `slot`, if some
  * event lists its `ops`, or if a replica applied it.
  */
+
 import type { Ballot } from '../../../../../model/types.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import { RecentMap } from '../../../clients/recent-map.js';
 import type { Request } from '../../../clients/requests.js';
 import type { CommandList } from '../../../clients/slot-contents.js';
-import type { SharedLog } from '../shared-log.js';
-import { endOfSharedLog, logPrefix } from '../shared-log.js';
+import { type SharedLog, endOfSharedLog, logPrefix } from '../shared-log.js';
 
 /** A leader's statement that one of its entries holds a request. */
 interface Placement {

@@ -1,4 +1,5 @@
 /** Checks how the nodes of a whole-log protocol take and install snapshots, and trim their logs. */
+
 import {
   snapshotIsChosen,
   snapshotIsOwn,
@@ -12,9 +13,8 @@ import {
 } from '../../../../../model/whole-log/whole-log.js';
 import type { ReadEvent, SnapshotEvent, TrimEvent } from '../../../../trace/wire/wire.js';
 import { withUnknownEntries } from '../reconstruction/logs.js';
-import type { SharedLog } from '../shared-log.js';
-import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { NodeState } from '../run-state.js';
+import { type SharedLog, endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import { proofOfLoss } from '../stated/lost-entries.js';
 import type { ChosenPrefix } from './chosen-prefix.js';

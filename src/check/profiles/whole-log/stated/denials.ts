@@ -3,8 +3,8 @@
  * never loses it, so one that later reports a shorter or older log was not in the quorum, whatever
  * is missing.
  */
-import type { Quorums } from '../../../../../model/quorum.js';
-import { includesQuorum } from '../../../../../model/quorum.js';
+
+import { type Quorums, includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import type {

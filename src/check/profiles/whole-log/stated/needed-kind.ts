@@ -1,6 +1,9 @@
 /** Decides when only the stated fields of a trace can show a violation. */
-import type { Source } from '../../../../../model/rules/whole-log-attributes.js';
-import { wholeLogAttributesOf } from '../../../../../model/rules/whole-log-attributes.js';
+
+import {
+  type Source,
+  wholeLogAttributesOf,
+} from '../../../../../model/rules/whole-log-attributes.js';
 import { provenanceOf } from '../../../../trace/provenance.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
 

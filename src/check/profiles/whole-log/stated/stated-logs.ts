@@ -5,8 +5,8 @@
  * A ballot and a length identify a log. A leader writes every entry beyond its initial log itself,
  * so those entries differ from the entries of all lower ballots.
  */
-import type { Ballot } from '../../../../../model/types.js';
-import { NO_BALLOT } from '../../../../../model/types.js';
+
+import { type Ballot, NO_BALLOT } from '../../../../../model/types.js';
 
 /** A length with the line that states it. */
 export interface StatedLength {

@@ -2,9 +2,14 @@
  * Reads what each event states about replicated logs, and reports the conflicts between those
  * statements. Only the order of each node's own events matters here.
  */
+
 import type { Ballot } from '../../../../../model/types.js';
-import type { LogEnd, WholeLog } from '../../../../../model/whole-log/whole-log.js';
-import { leaderHasChosen, logsAgree } from '../../../../../model/whole-log/whole-log.js';
+import {
+  type LogEnd,
+  type WholeLog,
+  leaderHasChosen,
+  logsAgree,
+} from '../../../../../model/whole-log/whole-log.js';
 import { provenanceOf } from '../../../../trace/provenance.js';
 import type { AcceptEvent, RestartEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { WholeLogCheckerState } from '../state.js';

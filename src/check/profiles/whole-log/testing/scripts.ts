@@ -1,8 +1,13 @@
 /** Checks whole-log runs that are written in a short notation, in both orders. */
+
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../../../testing/traces.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
-import type { CheckOptions, CheckResult } from '../../../testing/harness.js';
-import { check, checkNodeTraces } from '../../../testing/harness.js';
+import {
+  type CheckOptions,
+  type CheckResult,
+  check,
+  checkNodeTraces,
+} from '../../../testing/harness.js';
 
 const describeOutcome = ({ verdict, first }: CheckResult): string =>
   first === undefined ? verdict : `${verdict} ${first.rule} ${first.at}`;

@@ -3,9 +3,9 @@
  * the protocols' descriptions and uses no guard of the model, so that it can test the checker. It
  * runs Raft for `append` and `commit`, and Sequence Paxos for `stop-sign`.
  */
+
 import type { Activation } from '../../../../../model/whole-log/membership.js';
-import type { RandomNumbers } from '../../../../base/random.js';
-import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { type RandomNumbers, randomBelow, randomSequence } from '../../../../base/random.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 
 export const SIMULATED_BUGS = [

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { scouts } from '../../../../../conformance/subjects/designs/scouts.js';
+import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { readSchedule, serializeSchedule } from '../../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import type { Effects, NodeModule } from '../../../adapter/module/node.js';
-import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { learnTraits } from '../../probes/probes.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';
 import { driveClusterModule } from '../../search/drive.js';

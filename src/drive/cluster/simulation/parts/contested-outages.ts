@@ -1,4 +1,5 @@
 /** What makes it harder for the survivors of an outage to elect a leader. */
+
 import type { RunId } from '../run-id.js';
 import type { Part } from './part.js';
 

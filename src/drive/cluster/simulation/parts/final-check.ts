@@ -1,4 +1,5 @@
 /** Ends some runs with a liveness check, of the whole cluster or with a minority down. */
+
 import { drawOutage } from '../draw-outage.js';
 import type { Part } from './part.js';
 

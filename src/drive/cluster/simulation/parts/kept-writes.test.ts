@@ -9,8 +9,7 @@ import {
 } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../../conformance/subjects/registers/node.js';
 import { readRecordedSchedule, serializeSchedule } from '../../../../schedule/schedule-file.js';
-import type { Schedule } from '../../../../schedule/schedule.js';
-import { keepsWrites } from '../../../../schedule/schedule.js';
+import { type Schedule, keepsWrites } from '../../../../schedule/schedule.js';
 import type { StateStore } from '../../../adapter/module/model-acceptor.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';

@@ -2,6 +2,7 @@
  * Kills a node in a run that may do so but has not. Few runs can afford to kill a process, and a
  * policy may draw no crashes, or have none in its script.
  */
+
 import { driveProfileOf } from '../../../adapter/profiles.js';
 import type { Part } from './part.js';
 

@@ -5,10 +5,10 @@ import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { UNWATCHED } from '../../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
-import { raceLease } from './lease-takeovers.js';
 import { Network } from '../network.js';
 import { NodeTime } from '../node-time.js';
 import { Stage } from '../policies/stage.js';
+import { raceLease } from './lease-takeovers.js';
 
 const DRIFT = 0.05;
 const BUGS = ['no margin', 'from the reply', 'forgets its grant'] as const;

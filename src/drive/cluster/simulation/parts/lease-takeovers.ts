@@ -3,6 +3,7 @@
  * two timers, or only for a candidate that has missed the last renewal, so other runs seldom see it.
  * Reads tell how long the lease lasts, whatever its messages mean.
  */
+
 import { RequestProgress } from '../../request-progress.js';
 import type { Stage } from '../policies/stage.js';
 import { ALL_WAVES } from '../policies/waves.js';

@@ -1,4 +1,5 @@
 /** Draws the seed and the settings of a simulated run's nodes. */
+
 import { driveProfileOf } from '../../../adapter/profiles.js';
 import type { Part } from './part.js';
 

@@ -1,4 +1,5 @@
 /** Lets the clients retry requests that a node's table of duplicates may have dropped. */
+
 import { driveProfileOf } from '../../../adapter/profiles.js';
 import { RECENT_REQUESTS } from '../clients.js';
 import type { Part } from './part.js';

@@ -2,9 +2,10 @@
  * Sends an operator's commands at the moments when they hurt, in any kind of run. It does not know
  * what they mean, so after a refusal it tries another.
  */
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
-import type { Network, NodeStep } from '../network.js';
 import { listUntestedCommands } from '../../commands.js';
+import type { Network, NodeStep } from '../network.js';
 import type { Stage } from '../policies/stage.js';
 import { ALL_WAVES } from '../policies/waves.js';
 import type { Part } from './part.js';

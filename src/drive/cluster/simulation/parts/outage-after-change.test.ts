@@ -4,8 +4,7 @@ import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-
 import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
-import type { RunKind } from '../run-id.js';
-import { numberRun } from '../run-id.js';
+import { type RunKind, numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 import { listUntestedParts } from './parts.js';
 

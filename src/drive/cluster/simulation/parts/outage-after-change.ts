@@ -1,4 +1,5 @@
 /** Ends some runs by letting the cluster finish its changes of members, and then cutting a minority off. */
+
 import { drawOutageAfterChange } from '../draw-outage.js';
 import type { Part } from './part.js';
 

@@ -1,4 +1,5 @@
 /** A fault or workload that can join a simulated run of any policy. */
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { RunSetup } from '../../../../schedule/schedule.js';
 import type { ClusterCoverage } from '../../coverage.js';

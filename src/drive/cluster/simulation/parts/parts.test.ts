@@ -11,8 +11,7 @@ import { delegateTo } from '../../hosts.js';
 import { SYSTEMATIC_KILL_SHARE } from '../../options.js';
 import { runNumberOf } from '../mix.js';
 import { POLICIES } from '../policies/policies.js';
-import type { RunId, RunKind } from '../run-id.js';
-import { numberRun, parseRunNumber, streamOf } from '../run-id.js';
+import { type RunId, type RunKind, numberRun, parseRunNumber, streamOf } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 import { listUntestedParts, partsOf } from './parts.js';
 

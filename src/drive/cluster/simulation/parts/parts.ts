@@ -1,8 +1,8 @@
 /** The faults and workloads, in the order in which they react to a step. */
+
 import type { ClusterCoverage } from '../../coverage.js';
 import type { NodeHosts } from '../../hosts.js';
-import type { RunId } from '../run-id.js';
-import { parseRunNumber } from '../run-id.js';
+import { type RunId, parseRunNumber } from '../run-id.js';
 import { JOINT_TIMEOUTS, OUTAGES_UNDER_LOAD } from './contested-outages.js';
 import { FINAL_CHECK, FINAL_CHECK_OR_OUTAGE } from './final-check.js';
 import { CRASHES_KEEPING_WRITES } from './kept-writes.js';

@@ -5,8 +5,8 @@ import type { NodeModule } from '../../../adapter/module/node.js';
 import { UNWATCHED } from '../../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
 import { Network } from '../network.js';
-import { parseRunNumber } from '../run-id.js';
 import { NodeTime } from '../node-time.js';
+import { parseRunNumber } from '../run-id.js';
 import { PROMPT_READS } from './prompt-reads.js';
 
 describe.each(['multi', 'register'] as const)('under the profile %s', (profile) => {

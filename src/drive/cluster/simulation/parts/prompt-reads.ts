@@ -2,10 +2,11 @@
  * Reads at the moments when a wrong lease shows. Two leases may overlap for only a few
  * milliseconds, which the clients' own reads would hardly ever hit.
  */
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { Clients } from '../clients.js';
-import type { Part } from './part.js';
 import type { Network } from '../network.js';
+import type { Part } from './part.js';
 
 /** A read may teach a node that it is out of date, so some runs have none of these. */
 const SHARE_OF_RUNS = 0.8;

@@ -2,6 +2,7 @@
  * Releases messages of earlier leaderships, to and from a node that has just caught up. Such a node
  * has decisions that it never voted for, and so may not know that an old ballot has lost.
  */
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import { driveProfileOf } from '../../../adapter/profiles.js';
 import type { InFlightMessage } from '../../cluster.js';

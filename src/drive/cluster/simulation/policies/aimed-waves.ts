@@ -2,11 +2,12 @@
  * Waves for the bugs that need one old message, or one restart, at one moment. Uniform choices spend
  * nearly all faults on the commonest messages and steps, so this policy chooses by shape instead.
  */
+
 import type { InFlightMessage } from '../../cluster.js';
-import type { TimeGoal } from '../node-time.js';
-import type { LeadershipSettings } from './leadership-settings.js';
 import { shapeOf } from '../message-shape.js';
 import type { Network, NodeStep } from '../network.js';
+import type { TimeGoal } from '../node-time.js';
+import type { LeadershipSettings } from './leadership-settings.js';
 import { Waves } from './waves.js';
 
 /** Without duplicates, a held message is missing from its wave, so fewer are held. */

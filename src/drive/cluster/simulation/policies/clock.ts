@@ -1,4 +1,5 @@
 /** The policy of a timed run, in which each message and timer is due at some virtual time. */
+
 import type { InFlightMessage, PendingTimer } from '../../cluster.js';
 import { Agenda } from '../agenda.js';
 import type { Network } from '../network.js';

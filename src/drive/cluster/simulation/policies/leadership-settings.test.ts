@@ -4,9 +4,9 @@ import { createThreeNodeHarness } from '../../../../../conformance/subjects/node
 import { RandomChoices } from '../../../../base/random-choices.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
-import { drawAimedSettings } from './leadership-settings.js';
 import { numberRun, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
+import { drawAimedSettings } from './leadership-settings.js';
 
 test.each(sampleOf(1, [1, 2, 3]))(
   'aimed runs catch a proposer that forgets its ballot, seed %i',

@@ -2,8 +2,9 @@
  * Draws the settings of a run of short leaderships. A bug needs several settings to agree, which
  * independent draws make rare. Most runs therefore follow a *theme*, which narrows some choices.
  */
-import type { DriveProfile } from '../../../adapter/profiles.js';
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { DriveProfile } from '../../../adapter/profiles.js';
 import type { RunId } from '../run-id.js';
 
 /** The values from which a run draws each setting. A `Rate` is a probability. */

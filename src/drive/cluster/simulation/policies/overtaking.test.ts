@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { CallingDesign } from '../../../../../conformance/subjects/nodes/calling.js';
-import { callingModule } from '../../../../../conformance/subjects/nodes/calling.js';
+import {
+  type CallingDesign,
+  callingModule,
+} from '../../../../../conformance/subjects/nodes/calling.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import type { SimulationBounds } from '../../options.js';
 import { MIN_RUNS } from '../../search/budget.js';
-import { parseRunNumber } from '../run-id.js';
 import { runNumberOf } from '../mix.js';
+import { parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 const RUNS_OF_A_PASS = Array.from({ length: MIN_RUNS }, (_, index) => runNumberOf(index)).filter(

@@ -1,4 +1,5 @@
 /** A policy chooses the deliveries, timeouts and requests of a simulated run. */
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
 import type { ClusterHarness, Stall } from '../../harness.js';

@@ -9,9 +9,8 @@ import {
 import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
-import type { RunKind } from '../run-id.js';
-import { parseRunNumber } from '../run-id.js';
 import { runNumberOf } from '../mix.js';
+import { type RunKind, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 const BOUNDS = { runs: 600, sizes: [3, 5], evenSize: 4 };

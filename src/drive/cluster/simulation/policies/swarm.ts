@@ -5,8 +5,9 @@
  * Rates and durations count steps, and latencies are relative to the nodes' own timers, so the
  * settings suit any choice of timeouts.
  */
-import type { DriveProfile } from '../../../adapter/profiles.js';
+
 import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { DriveProfile } from '../../../adapter/profiles.js';
 
 /** The kinds of fault, each with the probability that a run uses it. */
 const FAULT_SHARES = {

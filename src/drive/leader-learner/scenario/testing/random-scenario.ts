@@ -1,17 +1,20 @@
 /** Takes a leader or colocated node through random steps of a correct cluster. */
-import type { Action } from '../../../../../model/synod.js';
-import { isEnabled } from '../../../../../model/synod.js';
-import type { RandomNumbers } from '../../../../base/random.js';
-import { randomBelow } from '../../../../base/random.js';
+
+import { type Action, isEnabled } from '../../../../../model/synod.js';
+import { type RandomNumbers, randomBelow } from '../../../../base/random.js';
 import { encodeAcceptorReply } from '../../leader/state.js';
 import { rivalRequestInput, withOwnAcceptor } from '../colocated.js';
-import type { SimulatedEnvironment } from '../environment.js';
-import { applyAction, createEnvironment, emptyUpdate, promisedBy } from '../environment.js';
+import {
+  type SimulatedEnvironment,
+  applyAction,
+  createEnvironment,
+  emptyUpdate,
+  promisedBy,
+} from '../environment.js';
 import { isMatchedReply } from '../matched-replies.js';
 import type { AcceptorReply, Scenario } from '../scenario.js';
 import type { RoleInput, RoleSubject } from '../subject.js';
-import type { ScenarioConfig } from '../trace.js';
-import { acceptorId, ownAcceptorOf } from '../trace.js';
+import { type ScenarioConfig, acceptorId, ownAcceptorOf } from '../trace.js';
 import { VALUES_IN_SLOT, X, Y, Z } from '../values.js';
 
 type Request = Extract<Action, { kind: 'prepare' | 'accept' }>;

@@ -1,4 +1,5 @@
 /** Builds hand-written results of Maelstrom tests. */
+
 import type {
   MaelstromFault,
   MaelstromOperation,
@@ -6,8 +7,7 @@ import type {
   MaelstromViolation,
   OperationCounts,
 } from '../../types.js';
-import type { MaelstromReport } from '../report.js';
-import { composeMaelstromReport } from '../report.js';
+import { type MaelstromReport, composeMaelstromReport } from '../report.js';
 
 export const countsOf = (succeeded: number, failed = 0, timedOut = 0): OperationCounts => ({
   succeeded,

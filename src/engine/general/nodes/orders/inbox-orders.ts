@@ -2,18 +2,21 @@
  * Repeats each recorded call that read an inbox on other orders of that inbox. The search sorts every
  * inbox by sender, but a real node sees the messages in their order of arrival.
  */
-import { isFifo } from '../../../../../model/nodes/network.js';
-import type { Inbox } from '../../../../../model/nodes/network.js';
+
+import { isFifo, type Inbox } from '../../../../../model/nodes/network.js';
 import { displayOf } from '../../../../../model/nodes/text.js';
 import type { NodeNetwork } from '../../../../../model/nodes/types.js';
-import type { RandomNumbers } from '../../../../base/random.js';
-import { randomBelow, randomSequence, shuffled } from '../../../../base/random.js';
+import {
+  type RandomNumbers,
+  randomBelow,
+  randomSequence,
+  shuffled,
+} from '../../../../base/random.js';
 import { ModelError } from '../../model-error.js';
 import { visitPaced } from '../../pacer.js';
 import { quoteText } from '../../plain-data.js';
 import type { InboxOrder } from '../../types.js';
-import type { Argument, CallLog, RecordedCall } from './recorded-call.js';
-import { behavesAlike } from './recorded-call.js';
+import { type Argument, type CallLog, type RecordedCall, behavesAlike } from './recorded-call.js';
 
 /** The number of repeated calls that the comparison divides among the recorded ones. */
 const BUDGET = 10_000;

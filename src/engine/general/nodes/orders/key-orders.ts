@@ -2,11 +2,11 @@
  * Repeats each recorded call on the other key orders of its arguments that have occurred. A repeated
  * call can produce further orders, so the comparison goes on until it finds no new value.
  */
+
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import type { OrderFindings } from '../../frontier.js';
 import { visitPaced } from '../../pacer.js';
-import type { CallLog, RecordedCall } from './recorded-call.js';
-import { behavesAlike, callsOf } from './recorded-call.js';
+import { type CallLog, type RecordedCall, behavesAlike, callsOf } from './recorded-call.js';
 
 /** The number of repeated calls in a comparison. The first covers every order of six keys. */
 const BUDGET = 100_000;

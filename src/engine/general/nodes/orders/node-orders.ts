@@ -1,4 +1,5 @@
 /** The order comparison of a node model. orders.test.ts compares it with a search of every order. */
+
 import type { NodeNetwork } from '../../../../../model/nodes/types.js';
 import type { OrderComparison, OrderFindings, SharedValue } from '../../frontier.js';
 import { visitPaced } from '../../pacer.js';

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import type { NodeEnvelope, NodeGroup, NodeNetwork } from '../../../../../model/nodes/types.js';
 import { sampleOf } from '../../../../testing/sample.js';
-import { canonicalText } from '../../plain-data.js';
-import { exploreProtocol } from '../../protocol.js';
 import { exploreNaively } from '../../../reference-explorer.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
+import { canonicalText } from '../../plain-data.js';
+import { exploreProtocol } from '../../protocol.js';
 
 type Values = Record<string, number>;
 type Message = number | Values;

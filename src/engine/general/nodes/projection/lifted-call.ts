@@ -1,7 +1,8 @@
 /** Finds out what a handler would do without the search bounds, as an implementation does. */
+
 import type { Cluster, ClusterNode } from '../../../../../model/nodes/cluster.js';
-import type { Effect } from '../../../../../model/nodes/local-steps.js';
 import {
+  type Effect,
   receiveEffects,
   restartEffects,
   stepEffects,

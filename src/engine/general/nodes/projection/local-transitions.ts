@@ -2,10 +2,10 @@
  * Lists the *local transitions* of one node: the pairs of a local state and an input that occur in some
  * reachable state. For a step that reads the inbox, each inbox is an input of its own.
  */
-import { causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
+
 import { ABSENT, addPair, PairMap } from '../../tables.js';
-import type { Views } from '../views.js';
-import { CAUSE, LOCAL, MOVE_END, MOVES, SENDS, TARGET } from '../views.js';
+import { causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
+import { type Views, CAUSE, LOCAL, MOVE_END, MOVES, SENDS, TARGET } from '../views.js';
 import type { NodeMachine } from './node-machine.js';
 import { visitsOf } from './node-visits.js';
 import type { Positions } from './positions.js';

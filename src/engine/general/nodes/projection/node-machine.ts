@@ -1,15 +1,13 @@
 /** One node of a node model as a state machine, whose inputs and answers are numbered. */
+
 import type { Cluster, ClusterNode } from '../../../../../model/nodes/cluster.js';
 import { isFifo } from '../../../../../model/nodes/network.js';
-import { CRASH, causeOf, DUPLICATE, idOf, LOSE, RECEIVE, STEP, tagOf } from '../causes.js';
-import type { NumberedEffect } from '../effects.js';
-import { EffectLists } from '../effects.js';
-import { EMPTY_INBOX } from '../inboxes.js';
 import { ABSENT, PairMap } from '../../tables.js';
-import type { Views } from '../views.js';
-import { INBOX, LOCAL } from '../views.js';
-import type { NodeInput } from './lifted-call.js';
-import { liftedEffects } from './lifted-call.js';
+import { CRASH, causeOf, DUPLICATE, idOf, LOSE, RECEIVE, STEP, tagOf } from '../causes.js';
+import { type NumberedEffect, EffectLists } from '../effects.js';
+import { EMPTY_INBOX } from '../inboxes.js';
+import { type Views, INBOX, LOCAL } from '../views.js';
+import { type NodeInput, liftedEffects } from './lifted-call.js';
 
 export interface SentMessage {
   readonly to: string;

@@ -2,9 +2,19 @@
  * Follows one node through all recorded runs. Its *history* is the set of outcomes that it has chosen
  * where a handler offered several. An implementation can follow only the runs with its own choices.
  */
+
 import { ABSENT, addPair, PairMap } from '../../tables.js';
-import type { Views } from '../views.js';
-import { CAUSE, IS_CRASH, LOCAL, MOVE_END, MOVES, NODE, SENDS, TARGET } from '../views.js';
+import {
+  type Views,
+  CAUSE,
+  IS_CRASH,
+  LOCAL,
+  MOVE_END,
+  MOVES,
+  NODE,
+  SENDS,
+  TARGET,
+} from '../views.js';
 import type { NodeMachine } from './node-machine.js';
 import type { RecordedRuns } from './run-recorder.js';
 

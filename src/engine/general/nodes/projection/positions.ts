@@ -3,6 +3,7 @@
  * cluster, and only moves of the model lead from one to the next. Every sequence of inputs that is
  * built here is therefore the node's part of a real run.
  */
+
 import type { RandomNumbers } from '../../../../base/random.js';
 import { CRASH, causeOf, LOSE, RECEIVE, tagOf } from '../causes.js';
 import { CAUSE, CRASHES, INBOX, LOCAL, MOVES, NODE } from '../views.js';

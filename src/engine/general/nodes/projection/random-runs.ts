@@ -1,14 +1,12 @@
 /** Takes random runs of a cluster, within the bounds of its search or beyond them. */
-import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import { withSpare } from '../../../../../model/nodes/cluster.js';
-import type { RandomNumbers } from '../../../../base/random.js';
-import { randomBelow } from '../../../../base/random.js';
+
+import { type Cluster, withSpare } from '../../../../../model/nodes/cluster.js';
+import { type RandomNumbers, randomBelow } from '../../../../base/random.js';
 import { visitPaced } from '../../pacer.js';
-import { RECEIVE, tagOf } from '../causes.js';
 import { ABSENT } from '../../tables.js';
+import { RECEIVE, tagOf } from '../causes.js';
 import { CAUSE, COVERAGE_ROW, CRASHES, MOVES, Views } from '../views.js';
-import type { RecordedRuns } from './run-recorder.js';
-import { RunTree } from './run-recorder.js';
+import { type RecordedRuns, RunTree } from './run-recorder.js';
 
 const RUN_COUNT = 500;
 const MAX_RUN_LENGTH = 100;

@@ -1,7 +1,8 @@
 /** A frontier that remembers a run to each state, so that a node's part of that run can be replayed. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import { NodeFrontier } from '../node-frontier.js';
 import { ABSENT, IntList } from '../../tables.js';
+import { NodeFrontier } from '../node-frontier.js';
 import type { Views } from '../views.js';
 
 /** Numbers states, and links each to its parent, which has a lower number. State 0 is the initial one. */

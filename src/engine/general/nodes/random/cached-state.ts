@@ -1,8 +1,9 @@
 /** A state of a node model, made of the local states and envelope ids of one `MoveCache`. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
-import { refuseMutation } from '../values.js';
 import { canonicalText } from '../../plain-data.js';
+import { refuseMutation } from '../values.js';
 import type { Local, Move, MoveCache } from './move-cache.js';
 
 type Group = ClusterState['nodes'][string];

@@ -2,20 +2,18 @@
  * Memoises the steps of nodes for random runs. Unlike a search, long runs rarely repeat an inbox, so
  * moves are kept by local state and message, and an inbox is only a list of envelope ids.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import { isFifo, networkEvents } from '../../../../../model/nodes/network.js';
-import type { Inbox } from '../../../../../model/nodes/network.js';
+import { isFifo, networkEvents, type Inbox } from '../../../../../model/nodes/network.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
-import { HashFingerprinter } from '../../fingerprint.js';
-import type { Hash } from '../../fingerprint.js';
+import { HashFingerprinter, type Hash } from '../../fingerprint.js';
+import { kindOfNodeAction, type StepTraits } from '../../random/swarm.js';
 import { ABSENT, PairMap } from '../../tables.js';
 import type { NumberedEffect } from '../effects.js';
 import { HandlerCalls } from '../handler-calls.js';
 import { InboxIds } from '../inboxes.js';
 import { ValueIds } from '../values.js';
 import { termOf } from './nodes-hash.js';
-import { kindOfNodeAction } from '../../random/swarm.js';
-import type { StepTraits } from '../../random/swarm.js';
 
 /** A local state of one node, with the moves that are known from there. */
 export interface Local {

@@ -7,10 +7,9 @@ import { runToCompletion } from '../../../search-limits.js';
 import { burstModel } from '../../../testing/burst-node-model.js';
 import { phasedModel } from '../../../testing/phased-node-model.js';
 import { CONSUMING_NETWORKS, randomModel } from '../../../testing/random-node-model.js';
-import { NodeWalker } from './node-walker.js';
 import { walkProtocol } from '../../random/random-walk.js';
-import { StateWalker } from '../../random/walker.js';
-import type { Walker } from '../../random/walker.js';
+import { StateWalker, type Walker } from '../../random/walker.js';
+import { NodeWalker } from './node-walker.js';
 
 const OPTIONS = { runs: 8, depth: 20, seed: 1, exhaust: true, watchesFields: true };
 

@@ -2,29 +2,27 @@
  * Walks a node model with memoised handlers. It must list and weigh the steps exactly as
  * `StateWalker` does, so that a seed keeps its runs; node-walker.test.ts compares the two.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { crashSteps, localSteps } from '../../../../../model/nodes/local-steps.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { RandomNumbers } from '../../../../base/random.js';
-import { sumCoverage } from '../../coverage/coverage.js';
-import type { Coverage } from '../../coverage/coverage.js';
+import { sumCoverage, type Coverage } from '../../coverage/coverage.js';
 import { NodeTally } from '../../coverage/node-tally.js';
-import { FieldWatch } from '../../fields/field-watch.js';
-import type { FieldOptions } from '../../fields/field-watch.js';
+import { FieldWatch, type FieldOptions } from '../../fields/field-watch.js';
 import type { FieldUse } from '../../fields/missing-fields.js';
-import type { ClusterProperty } from '../properties.js';
 import { canonicalText, quoteState } from '../../plain-data.js';
 import { notDeterministic } from '../../properties.js';
-import { isSampled } from '../../state-frontier.js';
-import { CachedState } from './cached-state.js';
-import { MoveCache, MoveList } from './move-cache.js';
-import type { Move } from './move-cache.js';
-import { NodesHash } from './nodes-hash.js';
-import { WalkedProperty } from './walked-property.js';
 import type { Swarm } from '../../random/swarm.js';
 import type { Walker } from '../../random/walker.js';
+import { isSampled } from '../../state-frontier.js';
+import type { ClusterProperty } from '../properties.js';
+import { CachedState } from './cached-state.js';
+import { MoveCache, MoveList, type Move } from './move-cache.js';
+import { NodesHash } from './nodes-hash.js';
+import { WalkedProperty } from './walked-property.js';
 
 /** Local states can be unbounded, so the cache starts afresh once it has about this size. */
 const MAX_CACHE_BYTES = 64 * 2 ** 20;

@@ -2,9 +2,9 @@
  * Computes the first word of the fingerprint of `state.nodes`, in constant time for each step. The
  * weights of steps depend on that word, so any other hash would change the runs of a seed.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import { hashOfString, OBJECT_HASH, termHighOf, termLowOf } from '../../fingerprint.js';
-import type { Hash } from '../../fingerprint.js';
+import { hashOfString, OBJECT_HASH, termHighOf, termLowOf, type Hash } from '../../fingerprint.js';
 
 /** What a field with a value of this hash adds to the hash of its object. */
 export function termOf(key: string, value: Hash): Hash {

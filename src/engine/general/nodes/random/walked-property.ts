@@ -1,15 +1,14 @@
 /** Evaluates a property along random runs, once for each content of the groups that it has ever read. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { evaluate } from '../../properties.js';
 import { isSampled } from '../../state-frontier.js';
-import { evaluateLazily } from '../lazy-evaluation.js';
-import type { LazyArguments } from '../lazy-evaluation.js';
+import { evaluateLazily, type LazyArguments } from '../lazy-evaluation.js';
 import type { LazyRecord } from '../lazy-records.js';
 import { always, lazyState, lazyStep } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
-import { ReadTree } from '../read-tree.js';
-import type { NumberedInputs } from '../read-tree.js';
+import { ReadTree, type NumberedInputs } from '../read-tree.js';
 import type { CachedState } from './cached-state.js';
 
 export class WalkedProperty implements NumberedInputs {

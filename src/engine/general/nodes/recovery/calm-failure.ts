@@ -1,8 +1,8 @@
 /** Turns a calm run that misses the goal into a short run of whole states. */
+
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import type { CalmRun } from '../../types.js';
-import { BEYOND } from './calm-graph.js';
-import type { CalmGraph } from './calm-graph.js';
+import { BEYOND, type CalmGraph } from './calm-graph.js';
 import type { Edge } from './fair-cycles.js';
 import type { SpareModel } from './spare-model.js';
 

@@ -1,13 +1,12 @@
 /** The states and moves of calm runs, which model/nodes/calm-run.ts defines. */
+
 import { BEYOND_BOUND } from '../../../../../model/nodes/calm-run.js';
 import { ABSENT } from '../../tables.js';
 import { causeOf, idOf, RECEIVE, STEP, tagOf } from '../causes.js';
 import { CAUSE, LOCAL, NODE, TARGET } from '../views.js';
-import type { Edge, Graph } from './fair-cycles.js';
-import { componentsOf, hasFairCycle } from './fair-cycles.js';
+import { type Edge, type Graph, componentsOf, hasFairCycle } from './fair-cycles.js';
 import { RowTable } from './row-table.js';
-import { PROMPT, WAITING } from './spare-model.js';
-import type { SpareModel } from './spare-model.js';
+import { PROMPT, WAITING, type SpareModel } from './spare-model.js';
 
 /** The fields of a state. The search owns the first two. */
 export const MARK = 0;

@@ -3,10 +3,10 @@
  * connected components. It remembers the states from which all do, so over the whole search it
  * expands each state about once. calm-search.test.ts compares it with a naive search.
  */
+
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { Outage, Recovery } from '../../frontier.js';
-import type { CalmFailure } from './calm-failure.js';
-import { describeCalmRun } from './calm-failure.js';
+import { type CalmFailure, describeCalmRun } from './calm-failure.js';
 import { BEYOND, CalmGraph, LOW, MARK } from './calm-graph.js';
 import { fairCycleFrom, hasFairCycle } from './fair-cycles.js';
 import type { SpareModel } from './spare-model.js';

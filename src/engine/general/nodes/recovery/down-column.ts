@@ -2,12 +2,12 @@
  * The last column of a recovery's row numbers the set of nodes that stay down. These classes make it
  * part of the state for the symmetry check, which must rename the down nodes along with the rest.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { renameValue } from '../../../../../model/nodes/exchanges.js';
 import { displayOf } from '../../../../../model/nodes/text.js';
 import { ACTION_INPUT, OF_SOURCE } from '../inputs.js';
-import { MemoisedProperties } from '../properties.js';
-import type { ClusterProperty } from '../properties.js';
+import { MemoisedProperties, type ClusterProperty } from '../properties.js';
 import { Images } from '../symmetry/images.js';
 import type { ViewFields } from '../view-fields.js';
 import type { Views } from '../views.js';

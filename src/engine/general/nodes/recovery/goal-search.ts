@@ -6,12 +6,12 @@
  * they leave the fewest runs to rule out.
  * recovery.test.ts compares it with a naive search.
  */
+
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { Outage, Recovery } from '../../frontier.js';
 import { ABSENT } from '../../tables.js';
 import { RowTable } from './row-table.js';
-import { PROMPT, WAITING } from './spare-model.js';
-import type { SpareModel } from './spare-model.js';
+import { PROMPT, WAITING, type SpareModel } from './spare-model.js';
 
 /** The fields of a state. Its mark is `RECOVERS`, or the number of the last search that reached it. */
 const MARK = 0;

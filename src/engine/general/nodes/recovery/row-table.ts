@@ -1,4 +1,5 @@
 /** Numbers rows of integers exactly, and keeps a few integer fields beside each row. */
+
 import { ABSENT } from '../../tables.js';
 
 const INITIAL_SLOTS = 256;

@@ -1,10 +1,9 @@
 /** The memoised model in which a recovery runs: it has raised bounds, no faults and one goal. */
+
 import { timersOf, withMarkedBounds } from '../../../../../model/nodes/calm-run.js';
-import { withSpare } from '../../../../../model/nodes/cluster.js';
-import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import { withSpare, type Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
-import { keepsOneCopy } from '../../../../../model/nodes/network.js';
-import type { Inbox } from '../../../../../model/nodes/network.js';
+import { keepsOneCopy, type Inbox } from '../../../../../model/nodes/network.js';
 import {
   downSetsOf,
   goalWithDown,
@@ -12,16 +11,15 @@ import {
   spareOf,
 } from '../../../../../model/nodes/recovery.js';
 import type { RecoverableProperty } from '../../../../../model/protocol.js';
+import { ABSENT, IntList } from '../../tables.js';
 import { DUPLICATE, idOf, RECEIVE, STEP, tagOf } from '../causes.js';
 import { EMPTY_INBOX } from '../inboxes.js';
 import { MoveCheck } from '../symmetry/move-check.js';
 import { PropertyCheck } from '../symmetry/property-check.js';
 import { ViewColumns } from '../symmetry/view-columns.js';
-import { ABSENT, IntList } from '../../tables.js';
-import { CAUSE, INBOX, LOCAL, MOVES, OWNER, Views } from '../views.js';
 import { ViewFields } from '../view-fields.js';
-import { ImagesWithDown, MemoisedGoal } from './down-column.js';
-import type { DownSets } from './down-column.js';
+import { CAUSE, INBOX, LOCAL, MOVES, OWNER, Views } from '../views.js';
+import { ImagesWithDown, MemoisedGoal, type DownSets } from './down-column.js';
 
 /** The kinds of move. Deliveries are prompt. With `everyRun` only timers wait, and otherwise all steps. */
 export const PROMPT = 0;

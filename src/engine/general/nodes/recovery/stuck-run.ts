@@ -1,9 +1,8 @@
 /** Examines the part that `within` plays in a run to a stuck state. */
-import { withSpare } from '../../../../../model/nodes/cluster.js';
-import type { Cluster, ClusterNode } from '../../../../../model/nodes/cluster.js';
+
+import { withSpare, type Cluster, type ClusterNode } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
-import { crashSteps, localSteps } from '../../../../../model/nodes/local-steps.js';
-import type { LocalStep } from '../../../../../model/nodes/local-steps.js';
+import { crashSteps, localSteps, type LocalStep } from '../../../../../model/nodes/local-steps.js';
 import { spareOf } from '../../../../../model/nodes/recovery.js';
 import { displayNodeAction } from '../../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';

@@ -4,6 +4,7 @@
  * reaches from there ignores it. A later edge can revive a dropped message, which *refutes* the
  * pass. docs/internals/engine.md argues why an unrefuted pass misses nothing.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { HandlerCalls } from '../handler-calls.js';
 import type { ValueIds } from '../values.js';

@@ -1,10 +1,10 @@
 /** Repeats a search that drops dead messages, until a pass refutes none of its drops. */
+
 import { clusterBehind } from '../../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { Frontier } from '../../frontier.js';
 import { isFatal } from '../../model-error.js';
-import type { GeneralSearchOptions, SearchOutcome } from '../../search.js';
-import { GeneralSearch } from '../../search.js';
+import { type GeneralSearchOptions, type SearchOutcome, GeneralSearch } from '../../search.js';
 import type { MessageReduction } from '../../types.js';
 import { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';

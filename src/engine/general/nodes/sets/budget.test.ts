@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { budgetFor } from './budget.js';
-import type { Standing } from './budget.js';
+import { budgetFor, type Standing } from './budget.js';
 import { COSTS } from './work.js';
 
 /** The work of sets that are far ahead, as a share of the ordinary search's. */

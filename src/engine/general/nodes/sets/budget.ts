@@ -1,4 +1,5 @@
 /** Decides how much work the sets may do. All of it is lost if the ordinary search ends first. */
+
 import { COSTS } from './work.js';
 
 /** Sets may always do this share of the ordinary search's work. */

@@ -1,9 +1,9 @@
 /** Reads and removes the messages in the channels to one node, in sets of the levels below it. */
+
 import { isFifo } from '../../../../../model/nodes/network.js';
 import { ABSENT, PairMap } from '../../tables.js';
 import { EMPTY_INBOX } from '../inboxes.js';
-import { EMPTY } from './diagrams.js';
-import type { ByLevel, Diagram, Edit } from './diagrams.js';
+import { EMPTY, type ByLevel, type Diagram, type Edit } from './diagrams.js';
 import type { Level } from './layout.js';
 import type { Pass } from './pass.js';
 import { COSTS } from './work.js';

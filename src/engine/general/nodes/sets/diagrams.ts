@@ -3,6 +3,7 @@
  * *level*. A diagram has an edge for each value at its level, whose *child* is the set of the
  * remainders. Equal sets are the same number. diagrams.test.ts compares them with lists of vectors.
  */
+
 import { ABSENT } from '../../tables.js';
 import type { WorkMeter } from './work.js';
 

@@ -1,4 +1,5 @@
 /** Describes what a run can pass through on its way to one state of the sets. */
+
 import type { NodeEnvelope } from '../../../../../model/nodes/types.js';
 import { CRASH_LEVEL } from './layout.js';
 import type { Pass } from './pass.js';

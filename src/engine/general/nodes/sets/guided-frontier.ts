@@ -1,4 +1,5 @@
 /** A frontier that omits the states outside a guide. A search of it can find a run, but proves nothing. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { IdentityOptions } from '../../state-identity.js';

@@ -2,9 +2,9 @@
  * Runs the steps of one node that read its inbox. They depend on all channels to the node, so each
  * result gets a *guard*: the set of the channels' contents that are known to give it.
  */
+
 import type { NumberedEffect } from '../effects.js';
-import { EDGES, EMPTY, END, LEVEL, UNIT } from './diagrams.js';
-import type { ByLevel, Diagram } from './diagrams.js';
+import { EDGES, EMPTY, END, LEVEL, UNIT, type ByLevel, type Diagram } from './diagrams.js';
 import type { Cell, Level, Move } from './layout.js';
 import type { Moves } from './moves.js';
 import type { Pass } from './pass.js';

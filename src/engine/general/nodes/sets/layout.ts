@@ -3,12 +3,12 @@
  * messages from itself and the nodes above. Below that come its *channels* to the nodes above. Every
  * move therefore begins at one level, and reads or changes only the levels below it.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { ABSENT, PairMap } from '../../tables.js';
 import type { HandlerCalls } from '../handler-calls.js';
 import type { InboxIds } from '../inboxes.js';
-import { EMPTY } from './diagrams.js';
-import type { Diagram } from './diagrams.js';
+import { EMPTY, type Diagram } from './diagrams.js';
 
 /** A change to the cell at one level, followed by changes further down. */
 export interface Operation {

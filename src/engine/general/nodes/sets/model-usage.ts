@@ -1,4 +1,5 @@
 /** Records what the sets run of a model, for the warnings about idle handlers and missing fields. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { typeNameOf } from '../../../../../model/nodes/text.js';

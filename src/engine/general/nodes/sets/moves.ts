@@ -2,12 +2,12 @@
  * Translates the results of handlers into moves between cells. Ask only for moves that a reachable
  * state makes, because each one extends the graph that decides which messages are dead.
  */
+
 import { networkEvents } from '../../../../../model/nodes/network.js';
 import type { NumberedEffect } from '../effects.js';
 import { EMPTY_INBOX } from '../inboxes.js';
 import type { Cell, Level, Move, Operation } from './layout.js';
-import { keepWholeInbox } from './pass.js';
-import type { Pass } from './pass.js';
+import { keepWholeInbox, type Pass } from './pass.js';
 import { COSTS } from './work.js';
 
 interface Sends {

@@ -1,7 +1,7 @@
 /** Completes the outcome of an unfinished ordinary search with what the sets have found. */
+
 import type { NodeNetwork } from '../../../../../model/nodes/types.js';
-import { sumCoverage } from '../../coverage/coverage.js';
-import type { Coverage } from '../../coverage/coverage.js';
+import { sumCoverage, type Coverage } from '../../coverage/coverage.js';
 import { missingFieldsOf } from '../../fields/missing-fields.js';
 import type { Frontier } from '../../frontier.js';
 import { runUntil } from '../../pacer.js';

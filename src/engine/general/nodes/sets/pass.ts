@@ -1,10 +1,10 @@
 /** What the parts of the search on sets share during one pass. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { DeadMessages } from '../reduction/dead-messages.js';
 import type { Views } from '../views.js';
 import type { Diagrams } from './diagrams.js';
-import { PassOutdated } from './layout.js';
-import type { Layout } from './layout.js';
+import { PassOutdated, type Layout } from './layout.js';
 import type { ModelUsage } from './model-usage.js';
 import type { WorkMeter } from './work.js';
 

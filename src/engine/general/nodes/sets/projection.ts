@@ -1,9 +1,8 @@
 /** Reduces sets of states to one vector for each combination of values in a property's scope. */
-import { EMPTY } from './diagrams.js';
-import type { ByLevel, Diagram } from './diagrams.js';
+
+import { EMPTY, type ByLevel, type Diagram } from './diagrams.js';
 import { CRASH_LEVEL } from './layout.js';
-import { keepWholeInbox } from './pass.js';
-import type { Pass } from './pass.js';
+import { keepWholeInbox, type Pass } from './pass.js';
 import type { Input, Scope } from './scope.js';
 
 const unchanged = (cell: number): number => cell;

@@ -4,10 +4,10 @@
  * Every child is closed before it is used, which keeps the diagrams small. Calls only go down, so
  * each level builds one diagram at a time, in its cells.
  */
+
 import { ABSENT } from '../../tables.js';
 import { Channels } from './channels.js';
-import { EDGES, EMPTY, END, LEVEL, UNIT } from './diagrams.js';
-import type { Diagram } from './diagrams.js';
+import { EDGES, EMPTY, END, LEVEL, UNIT, type Diagram } from './diagrams.js';
 import { InboxSteps } from './inbox-steps.js';
 import type { Cell, Level, Move, Operation } from './layout.js';
 import { Moves } from './moves.js';

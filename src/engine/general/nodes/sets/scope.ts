@@ -2,14 +2,14 @@
  * A property's *scope* is the part of the state that it has been seen to read. Reading anything else
  * widens the scope and voids the evaluation, so an answer is valid for all states that agree on it.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { isRecord } from '../../fields/place.js';
 import { isFatal } from '../../model-error.js';
 import { notDeterministic } from '../../properties.js';
 import { textOf } from '../field-memo.js';
-import { answerOf, evaluateLazily, outcomeOf } from '../lazy-evaluation.js';
-import type { Outcome } from '../lazy-evaluation.js';
+import { answerOf, evaluateLazily, outcomeOf, type Outcome } from '../lazy-evaluation.js';
 import { LazyLocals } from '../lazy-locals.js';
 import { LazyRecord } from '../lazy-records.js';
 import { always, lazyState } from '../lazy-states.js';

@@ -1,14 +1,13 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
+
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import { isFatal } from '../../model-error.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
 import { answerOf, areAlike, outcomeOf } from '../lazy-evaluation.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
-import { MAX_KEPT_EVALUATIONS } from '../properties.js';
-import type { ClusterProperty } from '../properties.js';
+import { MAX_KEPT_EVALUATIONS, type ClusterProperty } from '../properties.js';
 import type { Diagram } from './diagrams.js';
-import { guideTo } from './guide.js';
-import type { Guide } from './guide.js';
+import { guideTo, type Guide } from './guide.js';
 import { CRASH_LEVEL } from './layout.js';
 import type { Pass } from './pass.js';
 import { Projection } from './projection.js';

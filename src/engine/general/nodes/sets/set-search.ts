@@ -2,6 +2,7 @@
  * Decides the properties of a node model on sets of states. Like the ordinary reduced search, it
  * works in passes. conformance/self-tests/reduction/sets.test.ts compares the two.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { isFifo } from '../../../../../model/nodes/network.js';
 import type { Coverage } from '../../coverage/coverage.js';
@@ -12,8 +13,7 @@ import type { RecordedCall } from '../orders/recorded-call.js';
 import type { ClusterProperty } from '../properties.js';
 import { DeadMessages } from '../reduction/dead-messages.js';
 import type { Views } from '../views.js';
-import { Diagrams } from './diagrams.js';
-import type { Diagram } from './diagrams.js';
+import { Diagrams, type Diagram } from './diagrams.js';
 import type { Guide } from './guide.js';
 import { Layout, orderOf, PassOutdated, TooManyRepeats } from './layout.js';
 import { ModelUsage } from './model-usage.js';

@@ -1,13 +1,12 @@
 /** Lets the ordinary reduced search and the search on sets take turns, until one of them ends. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { isFatal, ModelError } from '../../model-error.js';
 import type { GeneralSearch, GeneralSearchOptions } from '../../search.js';
 import type { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';
-import { budgetFor } from './budget.js';
-import type { Budget } from './budget.js';
-import { SetSearch } from './set-search.js';
-import type { SetResult } from './set-search.js';
+import { budgetFor, type Budget } from './budget.js';
+import { SetSearch, type SetResult } from './set-search.js';
 import { COSTS } from './work.js';
 
 /** A smaller search ends before sets could gain much, and gives witnesses and full statistics. */

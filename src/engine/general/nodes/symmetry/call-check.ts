@@ -3,13 +3,13 @@
  * local state, and one for each message. It refuses nothing. Where it has no proof, as for a step
  * that reads the inbox, move-check.ts compares whole views.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { networkEvents } from '../../../../../model/nodes/network.js';
 import { assertOrbitFits } from '../../symmetry.js';
-import type { NumberedEffect } from '../effects.js';
 import { ABSENT, PairMap } from '../../tables.js';
-import { INBOX, LOCAL, OWNER } from '../views.js';
-import type { Views } from '../views.js';
+import type { NumberedEffect } from '../effects.js';
+import { INBOX, LOCAL, OWNER, type Views } from '../views.js';
 import type { Images } from './images.js';
 
 /** Takes the place of an envelope, for the node's own steps. */

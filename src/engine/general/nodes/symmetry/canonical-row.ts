@@ -3,10 +3,10 @@
  * group by signature, it is the one with the smallest hash. Neither depends on an id, so all threads
  * choose the same state.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { assertOrbitFits, keyOf } from '../../symmetry.js';
-import { HASH_HIGH, HASH_LOW } from '../views.js';
-import type { Views } from '../views.js';
+import { HASH_HIGH, HASH_LOW, type Views } from '../views.js';
 import type { Images } from './images.js';
 import { Signatures } from './signatures.js';
 

@@ -2,17 +2,17 @@
  * Memoises what exchanging two nodes makes of each view. An *exchange* is the index of a pair in
  * `symmetricPairsOf`, and the result of exchanging is an *image*.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import {
   renameEnvelope,
   renameValue,
   symmetricPairsOf,
+  type NodePair,
 } from '../../../../../model/nodes/exchanges.js';
-import type { NodePair } from '../../../../../model/nodes/exchanges.js';
 import { ABSENT, PairMap } from '../../tables.js';
 import { EMPTY_INBOX } from '../inboxes.js';
-import { INBOX, LOCAL, OWNER } from '../views.js';
-import type { Views } from '../views.js';
+import { INBOX, LOCAL, OWNER, type Views } from '../views.js';
 import { ViewColumns } from './view-columns.js';
 
 const compareTexts = (left: string, right: string): number =>

@@ -3,13 +3,14 @@
  * renamings that differ in the inputs that the property reads, and remembers their values: any other
  * state with the same values in those inputs needs no check.
  */
+
 import { hashOfPair } from '../../fingerprint.js';
 import type { ModelError } from '../../model-error.js';
 import { assertOrbitFits, keyOf, notInterchangeable } from '../../symmetry.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import { movedInput, wholeOf } from '../inputs.js';
 import type { ClusterProperty, MemoisedProperties } from '../properties.js';
 import { ReadTree } from '../read-tree.js';
-import { ABSENT, PairMap } from '../../tables.js';
 import type { Images } from './images.js';
 import type { MoveCheck } from './move-check.js';
 

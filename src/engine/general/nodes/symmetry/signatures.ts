@@ -3,11 +3,11 @@
  * symmetric nodes hidden. Renaming nodes therefore moves their signatures but does not change them.
  * Equal signatures prove nothing; they only make canonical-row.ts try more permutations.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { hashOfPair, hashOfText } from '../../fingerprint.js';
 import { ABSENT } from '../../tables.js';
-import { INBOX, LOCAL, OWNER } from '../views.js';
-import type { Views } from '../views.js';
+import { INBOX, LOCAL, OWNER, type Views } from '../views.js';
 import { ViewColumns } from './view-columns.js';
 
 const combine = (low: number, high: number): number =>

@@ -3,13 +3,11 @@ import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import { literalOf } from '../../../../../model/nodes/text.js';
 import type { NodeGroup, NodeNetwork } from '../../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../../model/protocol.js';
-import { ModelError } from '../../model-error.js';
-import { StateFrontier } from '../../state-frontier.js';
-import { exploreProtocol, frontierFor } from '../../protocol.js';
-import type { ProtocolOptions } from '../../protocol.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
-import { FLAWS, randomModel } from '../../../testing/random-node-model.js';
-import type { Flaw } from '../../../testing/random-node-model.js';
+import { FLAWS, randomModel, type Flaw } from '../../../testing/random-node-model.js';
+import { ModelError } from '../../model-error.js';
+import { exploreProtocol, frontierFor, type ProtocolOptions } from '../../protocol.js';
+import { StateFrontier } from '../../state-frontier.js';
 import { SymmetricFrontier } from './symmetric-frontier.js';
 
 const MAX_STATES = 700;

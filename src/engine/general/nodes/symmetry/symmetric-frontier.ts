@@ -3,6 +3,7 @@
  * reach; only the fingerprint is that of the class. symmetric-frontier.test.ts compares this frontier
  * with a search that renames whole states.
  */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { areExchangesOf } from '../../../../../model/nodes/exchanges.js';
 import { clusterBehind } from '../../../../../model/nodes/node-protocol.js';

@@ -1,7 +1,7 @@
 /** Finds the groups that could be declared symmetric, by trying it on the first states. */
+
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import { exchangesOf } from '../../../../../model/nodes/exchanges.js';
-import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
+import { exchangesOf, type ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { clusterBehind } from '../../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import { runToCompletion } from '../../../search-limits.js';

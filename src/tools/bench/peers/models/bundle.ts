@@ -1,4 +1,5 @@
 /** Compiles main.ts ahead of time, so that the timings do not include a TypeScript loader. */
+
 import { dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { REPO_ROOT } from '../dist.js';

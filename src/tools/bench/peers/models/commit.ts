@@ -2,6 +2,7 @@
  * Two-phase commit as a plain `Protocol`. It stands for a user's unchanged code, so do not tune it.
  * ../stateright/protocols/commit.rs has the same steps.
  */
+
 import type { Protocol, ProtocolStep } from '../../../../../model/protocol.js';
 import { indices, withReplaced } from './arrays.js';
 

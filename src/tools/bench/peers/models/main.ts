@@ -2,6 +2,7 @@
  * The measured program: explores one custom model with a built package, as a user's script would,
  * and prints the result as JSON. Its only argument is a `ModelRequest` as JSON.
  */
+
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { exploreProtocol } from '../../../../engine/general/protocol.js';
 import { commitProtocol } from './commit.js';

@@ -2,6 +2,7 @@
  * Single-decree Paxos with an explicit set of messages, as a plain `Protocol`. It stands for a
  * user's unchanged code, so do not tune it. ../stateright/protocols/paxos.rs has the same steps.
  */
+
 import type { Protocol, ProtocolStep } from '../../../../../model/protocol.js';
 import { indices, withInserted, withReplaced } from './arrays.js';
 

@@ -1,10 +1,15 @@
 /** Builds and checks whole-log traces for the membership tests. */
+
 import type { Activation } from '../../../../../../model/whole-log/membership.js';
 import { buildHeader, colocated } from '../../../../../testing/traces.js';
 import type { Trace } from '../../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../../trace/wire/wire.js';
-import type { CheckOptions, CheckResult } from '../../../../pipeline.js';
-import { checkNodeTraces, checkTrace } from '../../../../pipeline.js';
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkNodeTraces,
+  checkTrace,
+} from '../../../../pipeline.js';
 
 /** These tests are about findings, so they skip the search for a counterexample. */
 const OPTIONS: CheckOptions = { limits: { 'impact-searches': 0 } };
