@@ -6,11 +6,11 @@ import { expect, test } from 'vitest';
 
 /** Each host's version and digest in the last release. */
 const RELEASED: [file: string, version: number, digest: string][] = [
-  ['go/paxoscluster/host.go', 8, 'd38ae6f4ec65'],
-  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 8, '766dac7ed802'],
-  ['javascript/paxos-cluster/host.mjs', 8, '1e4bb905bce4'],
-  ['python/paxos-cluster/paxos_host.py', 8, '7c39fbfd8a0a'],
-  ['rust/examples/paxos_node/host.rs', 8, 'd9c4660e8d90'],
+  ['go/paxoscluster/host.go', 9, '45c526857763'],
+  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 9, 'c146b4b23395'],
+  ['javascript/paxos-cluster/host.mjs', 9, '5b97e239bb28'],
+  ['python/paxos-cluster/paxos_host.py', 9, '502977bbb7ee'],
+  ['rust/examples/paxos_node/host.rs', 9, 'dad145bf052b'],
 ];
 
 test.each(RELEASED)('%s is as released, or has a version above %i', (file, released, digest) => {
