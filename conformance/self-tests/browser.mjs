@@ -4,7 +4,7 @@
 //
 //   FILE...    Runs only these test files.
 //   --find     Only reports whether Chromium is available.
-//   --picture  Runs no tests; retakes the screenshots in README.md and docs/guides/teaching.md.
+//   --picture  Runs no tests; retakes the screenshot in README.md and docs/guides/teaching.md.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,11 +15,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from '../../src/tools/build/page.mjs';
 
 const webFile = (name) => fileURLToPath(new URL(`../../src/web/${name}`, import.meta.url));
-/**
- * To record it again, build the adapter with `npm run bench:libraries -- --only etcd-raft@3.6.0`,
- * and run `paxcheck drive --role cluster --replay FILE --save FILE -- ADAPTER`.
- */
-const PICTURED_SCHEDULE = webFile('models/testing/etcd-stale-read.json');
 /** The same engine without the browser's own interface, which takes half of the tests' time. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
 const CHROMIUM_COMMANDS = [
@@ -72,8 +67,8 @@ async function runPageTests(executablePath, page, extraArguments) {
   await server.close();
 }
 
-/** Saves screenshots of the faulty proposal of lesson 5, and of a schedule. */
-async function takeScreenshots(executablePath, page) {
+/** Saves a screenshot of the faulty proposal of lesson 5. */
+async function takeScreenshot(executablePath, page) {
   const { chromium: browsers } = await import('playwright-core');
   const browser = await browsers.launch(launchOptions(executablePath));
   const tab = await browser.newPage({
@@ -83,11 +78,6 @@ async function takeScreenshots(executablePath, page) {
   await tab.goto(`${pathToFileURL(page).href}#lesson=5&at=10`);
   await tab.getByRole('button', { name: 'Show answer' }).click();
   await saveScreenshot(tab, webFile('page.png'));
-  await tab.setViewportSize({ width: 1280, height: 800 });
-  await tab.getByRole('button', { name: 'Lab' }).click();
-  await tab.setInputFiles('input[type=file]', PICTURED_SCHEDULE);
-  await tab.locator('.step.now.is-wrong').waitFor();
-  await saveScreenshot(tab, webFile('schedule.png'));
   await browser.close();
 }
 
@@ -109,7 +99,7 @@ if (chromium === undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-page-'));
   const file = join(folder, 'page.html');
   await buildPage(file);
-  if (process.argv.includes('--picture')) await takeScreenshots(resolveExecutable(chromium), file);
+  if (process.argv.includes('--picture')) await takeScreenshot(resolveExecutable(chromium), file);
   else await runPageTests(resolveExecutable(chromium), file, process.argv.slice(2));
   rmSync(folder, { recursive: true, force: true });
 }
