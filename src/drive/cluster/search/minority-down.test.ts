@@ -45,7 +45,7 @@ test.each([3, 4, 5])(
 );
 
 test(
-  'a node that waits for all is stuck, which is shown after one round of simulated runs',
+  'a node that waits for all is stuck, which is shown at once and shrunk after the search',
   { tags: 'long' },
   async () => {
     const lines: string[] = [];
@@ -55,8 +55,8 @@ test(
     expect(report.summary).toMatch(/while n\d is unreachable/);
     const milestone = /unreachable \[stuck\]|^10[01] of|Now shortening/;
     expect(lines.flatMap((line) => milestone.exec(line) ?? [])).toEqual([
-      '100 of',
       'unreachable [stuck]',
+      '100 of',
       '101 of',
       'Now shortening',
     ]);
