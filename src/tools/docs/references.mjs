@@ -17,6 +17,7 @@ const EXAMPLE_NAMES = [
   'main.py',
   'my-model.ts',
   'my-test.ts',
+  'paxcheck/acceptor.py',
   'paxos.mjs',
   'peer.mjs',
   'property.test.mjs',
