@@ -20,6 +20,8 @@ interface Exception {
   readonly mimickedBy?: 'promise' | 'accepted' | 'applied';
   /** Set if only a node's later steps can show that it lacked the reason. */
   readonly isRefutable?: true;
+  /** Set if a trace may state the reason itself. No list in its header then forbids the exception. */
+  readonly mayBeDeclared?: true;
 }
 
 /** No id may equal a rule's, because the checker counts both in one table. */
@@ -54,6 +56,7 @@ export const EXCEPTIONS = {
     text: 'several leaders competed for one ballot, as "shared" declares',
     expected: 'one leader for each ballot',
     got: "a prepare for another leader's ballot",
+    mayBeDeclared: true,
   },
   'retry-by-id': {
     rule: 'validity',
@@ -78,6 +81,7 @@ export const EXCEPTIONS = {
     text: 'an acceptor stored a vote just before a crash, and did not log it',
     expected: "no vote below the acceptor's promise or highest vote",
     got: 'a lower vote, which is valid only if it was stored before a crash',
+    mayBeDeclared: true,
   },
   'late-promise': {
     rule: 'promise-monotone',
@@ -104,6 +108,7 @@ export const EXCEPTIONS = {
     expected: "a report of the acceptor's own highest vote",
     got: 'a report that is not that vote, but has the chosen value',
     mimickedBy: 'accepted',
+    mayBeDeclared: true,
   },
   'conclusive-report': {
     rule: 'accept-has-quorum',
@@ -145,6 +150,7 @@ export const EXCEPTIONS = {
     text: 'an acceptor that left a vote out of a promise knew that every leader had decided the slot',
     expected: "a promise that reports the acceptor's vote in every slot that it covers",
     got: 'a promise without its vote in a decided slot',
+    mayBeDeclared: true,
   },
   'omitted-noop': {
     rule: 'applied-in-order',
@@ -211,6 +217,8 @@ export type ExceptionId = keyof typeof EXCEPTIONS;
 export const isExceptionId = (id: string): id is ExceptionId => Object.hasOwn(EXCEPTIONS, id);
 
 export const isRefutable = (id: ExceptionId): boolean => 'isRefutable' in EXCEPTIONS[id];
+
+export const mayBeDeclared = (id: ExceptionId): boolean => 'mayBeDeclared' in EXCEPTIONS[id];
 
 export const mimickedBy = (id: ExceptionId): Exception['mimickedBy'] =>
   (EXCEPTIONS[id] as Exception).mimickedBy;

@@ -24,10 +24,6 @@ type ExceptionList = Pick<TraceHeader, 'exceptions'>;
 export const isUnlisted = ({ exceptions }: ExceptionList, id: ExceptionId): boolean =>
   exceptions !== undefined && !exceptions.includes(id);
 
-/** Returns true if a trace may state the reason for this exception itself. No list then forbids it. */
-export const mayBeDeclared = (id: ExceptionId): boolean =>
-  ['shared-ballot', 'reported-choice', 'trimmed-vote', 'interrupted-vote'].includes(id);
-
 function declaresReason(id: ExceptionId, { event, slot }: ExceptionSite): boolean {
   // A crash can keep any acceptor from logging a vote, but does not make it send that vote late.
   if (id === 'interrupted-vote') return event?.kind !== 'accepted';
