@@ -4,8 +4,8 @@ import { describeCheck } from '../report/check/check-report.js';
 import { parseLine } from '../trace/parse/parse.js';
 import { readJepsenHistory } from './history.js';
 
-/** Checks sequential operations, each given as `f request type reply` and further fields. */
-async function checkOperations(...operations: (readonly string[])[]) {
+/** Reads sequential operations, each given as `f request type reply` and further fields. */
+function readOperations(operations: (readonly string[])[]) {
   const entries = operations.flatMap(([f, request, type, reply = request, rest = '']) => [
     `{:process 0, :type :invoke, :f :${f}, :value ${request}}`,
     `{:process 0, :type :${type}, :f :${f}, :value ${reply} ${rest}}`,
@@ -13,7 +13,11 @@ async function checkOperations(...operations: (readonly string[])[]) {
   async function* input(): AsyncGenerator<Uint8Array> {
     yield await Promise.resolve(Buffer.from(`${entries.join('\n')}\n`));
   }
-  const result = checkTrace((await readJepsenHistory('h.edn', input()))[0]!, 'log');
+  return readJepsenHistory('h.edn', input());
+}
+
+async function checkOperations(...operations: (readonly string[])[]) {
+  const result = checkTrace((await readOperations(operations))[0]!, 'log');
   return { ...result, text: describeCheck(result).join(' ').replaceAll(/\s+/g, ' ') };
 }
 
@@ -47,6 +51,7 @@ it("takes an update's value as it was stored, if reads return that form", async 
 
 it.each([
   ['a string', write('1', '"1"'), write('2', '"2"'), '"1"', '"2"'],
+  ['an encoding', write('1', '"MQ=="'), write('2', '"Mg=="'), '"MQ=="', '"Mg=="'],
   [
     'a map with a revision',
     write('{:text "a"}', '{:text "a", :revision 1}'),
@@ -72,6 +77,32 @@ it('takes no status and no count for a stored value', async () => {
   expect((await checkOperations(read('0'), write('"a"', '0'), read('"a"'))).verdict).toBe(
     'conforms',
   );
+});
+
+it.each([
+  ['1', '"ok"', 'unsafe'],
+  ['1', '{:status "ok"}', 'unsafe'],
+  ['{:text "a", :author "b"}', '"a"', 'unsafe'],
+  ['1', '"1"', 'conforms'],
+  ['{:text "a"}', '{:text "a", :revision 1}', 'conforms'],
+])(
+  'judges a read of the reply to the only write, %s and %s, as %s',
+  async (value, reply, verdict) => {
+    expect((await checkOperations(write(value, reply), read(reply))).verdict).toBe(verdict);
+  },
+);
+
+it.each([
+  ['"MQ=="', '"Mg=="', 'conforms'],
+  ['"ok"', '"ok"', 'unsafe'],
+])('compares the replies %s and %s across keys', async (first, second, verdict) => {
+  const traces = await readOperations(
+    [first, second].flatMap((reply, key) => [
+      write(`[${key} ${key + 1}]`, `[${key} ${reply}]`),
+      ['read', `[${key} nil]`, 'ok', `[${key} ${reply}]`],
+    ]),
+  );
+  expect(traces.map((trace) => checkTrace(trace, 'log').verdict)).toEqual([verdict, verdict]);
 });
 
 it('says if no compare-and-set succeeded, and counts a failure as tested', async () => {
