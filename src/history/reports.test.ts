@@ -71,12 +71,23 @@ it.each([
   expect((await checkOperations(first, second, read(stale))).verdict).toBe('unsafe');
 });
 
-it('takes no status and no count for a stored value', async () => {
-  const statuses = [write('1', '"ok"'), write('2', '"ok"')];
-  expect((await checkOperations(...statuses, read('"ok"'))).verdict).toBe('unsafe');
-  expect((await checkOperations(read('0'), write('"a"', '0'), read('"a"'))).verdict).toBe(
+it.each([
+  ['a status', 'unsafe', [write('1', '"ok"'), write('2', '"ok"'), read('"ok"')]],
+  [
+    'one of two statuses',
+    'unsafe',
+    [write('1', '"new"'), write('2', '"changed"'), write('3', '"changed"'), read('"changed"')],
+  ],
+  ['a status beside an empty value', 'unsafe', [write('{}'), write('1', '"ok"'), read('"ok"')]],
+  ['a count', 'conforms', [read('0'), write('"a"', '0'), read('"a"')]],
+  ['two counts', 'conforms', [read('0'), write('"a"', '0'), write('"b"', '1'), read('"b"')]],
+  [
+    'an id that is never read',
     'conforms',
-  );
+    [write('1', '"x"'), write('2', '"y"'), ['cas', '[2 3]', 'ok']],
+  ],
+])('does not take %s for a stored value', async (_, verdict, operations) => {
+  expect((await checkOperations(...operations)).verdict).toBe(verdict);
 });
 
 it.each([

@@ -94,3 +94,42 @@ it.each([
   expect([check(1).verdict, exceptionsIn(check(1))]).toEqual(['conforms', ['conflicting-tail']]);
   expect(check(0).first?.rule).toBe(rule);
 });
+
+it('blames a node that also drops a shared entry that is not yet chosen', () => {
+  const unchosen = CONFLICT.replace('n1 accepted 1 3; ', '');
+  expect(outcomeOf(`${unchosen}; n1 promise 3 to=n1 last=[1,1]`)).toBe('conflicting-tail');
+  expect(outcomeOf(`${unchosen}; n1 promise 3 to=n1 last=[0,0]`)).toBe('promise-reports-log');
+});
+
+const checkLog = (run: string, kinds = complete) =>
+  checkTrace(
+    buildTrace(buildHeader({ profile: 'whole-log', stamp: 'entry', complete: kinds }), run),
+    'log',
+  );
+
+it('blames a node that drops chosen entries for a faulty leader', () => {
+  const chosen = CONFLICT.replace('n2 accepted 1 1', 'n2 accepted 1 1; n3 accepted 1 3');
+  const { findings } = checkLog(`${chosen}; n1 crash; n1 restart promised=2 log=[[1,1]]`);
+  expect(findings.map(({ rule }) => rule)).toContain('restart-remembers');
+});
+
+it.each([
+  [
+    'the entries are older than the log',
+    `${CONFLICT.slice(CONFLICT.indexOf('n1 accept 1 3'))}; n1 promise 3 to=n1 last=[1,1]`,
+    complete,
+  ],
+  [
+    "only a vote shows the leader's entries",
+    'n1,n2 promise 1 to=n1 last=[0,0]; n1 accept 1 0; n1 accept 1 3; n1,n2 accepted 1 1; ' +
+      'n2 promise 2 to=n2 last=[1,1]; n2 accepted 2 2; n1 promise 3 to=n1 last=[1,1]',
+    ['accepted', 'decided', 'crash', 'restart'],
+  ],
+  [
+    'the node has other entries in their place',
+    `${CONFLICT}; n1 crash; n1 restart promised=2 log=[[1,1],[2,2]]`,
+    complete,
+  ],
+])('does not take a shorter log for a dropped tail if %s', (_, run, kinds) => {
+  expect(exceptionsIn(checkLog(run, kinds))).not.toContain('conflicting-tail');
+});
