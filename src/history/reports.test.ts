@@ -94,6 +94,7 @@ it.each([
   ['1', '"ok"', 'unsafe'],
   ['1', '{:status "ok"}', 'unsafe'],
   ['{:text "a", :author "b"}', '"a"', 'unsafe'],
+  ['[]', '"ok"', 'unsafe'],
   ['1', '"1"', 'conforms'],
   ['{:text "a"}', '{:text "a", :revision 1}', 'conforms'],
 ])(
@@ -114,6 +115,16 @@ it.each([
     ]),
   );
   expect(traces.map((trace) => checkTrace(trace, 'log').verdict)).toEqual([verdict, verdict]);
+});
+
+it('lets keys differ in whether they reply with the stored form', async () => {
+  const traces = await readOperations([
+    write('[0 {:text "a"}]', '[0 {:text "a", :revision 1}]'),
+    ['read', '[0 nil]', 'ok', '[0 {:text "a", :revision 1}]'],
+    write('[1 1]', '[1 true]'),
+    ['read', '[1 nil]', 'ok', '[1 1]'],
+  ]);
+  expect(traces.map((trace) => checkTrace(trace, 'log').verdict)).toEqual(['conforms', 'conforms']);
 });
 
 it('says if no compare-and-set succeeded, and counts a failure as tested', async () => {

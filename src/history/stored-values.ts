@@ -8,14 +8,13 @@ const scalarsOf = (value: unknown): string[] =>
     ? Object.values(value).flatMap(scalarsOf)
     : [String(value)];
 
-function repeatsRequest({ value, repliedValue }: Operation): boolean {
-  if (repliedValue === undefined) return false;
-  const replied = new Set(scalarsOf(repliedValue));
-  return scalarsOf(value).every((scalar) => replied.has(scalar));
+function repeatsRequest({ value, repliedValue = [] }: Operation): boolean {
+  const [requested, replied] = [scalarsOf(value), new Set(scalarsOf(repliedValue))];
+  return requested.length > 0 && requested.every((scalar) => replied.has(scalar));
 }
 
-/** Returns true if reads return the form that the updates' `:ok` entries have, on all keys. */
-export function repliesWithStoredValues(operations: readonly Operation[]): boolean {
+/** Returns true if reads return the form that the updates' `:ok` entries have. */
+export function hasStoredForm(operations: readonly Operation[], hasItElsewhere = false): boolean {
   const requestByReply = new Map<string, string>();
   for (const { value, repliedValue } of operations) {
     if (repliedValue === undefined) continue;
@@ -25,8 +24,9 @@ export function repliesWithStoredValues(operations: readonly Operation[]): boole
     requestByReply.set(reply, request);
   }
   const requests = new Set(requestByReply.values());
-  // If only one value is written, nothing else tells its stored form from a status.
-  if (requests.size < 2 && !operations.some(repeatsRequest)) return false;
+  if (requests.size === 0) return false;
+  // With only one request, that test cannot tell a status from a stored form.
+  if (requests.size === 1 && !hasItElsewhere && !operations.some(repeatsRequest)) return false;
   const results = operations
     .filter(({ does, outcome }) => does === 'read' && outcome === 'ok')
     .map(({ value }) => canonicalJson(value));
