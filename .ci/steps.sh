@@ -24,7 +24,7 @@ if [[ $python == */.pyenv/versions/* ]]; then PATH=${python%/*}:$PATH; fi
 
 with_timeout=()
 # The timeout only catches hangs: on a shared machine a step can take three times as long as usual.
-if command -v timeout >/dev/null; then with_timeout=(timeout --kill-after=10 1500); fi
+if command -v timeout >/dev/null; then with_timeout=(timeout --kill-after=10 3000); fi
 
 # step NAME COMMAND: runs the command and reports the outcome. A failure does not stop later steps.
 # The command prints "skipped: REASON" for each part that it skips.
