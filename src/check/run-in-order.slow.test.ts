@@ -48,8 +48,9 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
     ),
   )('keeps the violated rule of %s, also after minimization', async (_file, rule, original) => {
     const { header, events } = original;
-    // Per-node traces cannot declare `verbatim`.
-    const nodeTraces = header.verbatim
+    // Per-node traces cannot declare `verbatim`, and do not show which of two clients came first.
+    const needsTotalOrder = Boolean(header.verbatim) || rule === 'write-follows-reply';
+    const nodeTraces = needsTotalOrder
       ? ([original] as const)
       : splitByNode(
           header,

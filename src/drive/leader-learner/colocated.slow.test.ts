@@ -106,7 +106,7 @@ describe('a colocated node', () => {
 
   it.each(['fast', 'register'] as const)('is refused with the profile %s', async (profile) => {
     await expect(drive({ ...colocatedNode(), profiles: [profile] })).rejects.toThrow(
-      `declares caps.colocated with the profile "${profile}"`,
+      `declares capabilities.colocated with the profile "${profile}"`,
     );
   });
 });
