@@ -1,4 +1,4 @@
-// Runs the probes as ordinary processes, on two free ports of the loopback interface.
+// Runs the probes as ordinary processes.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Cluster, type Difference, type NodeName, play } from './cluster.js';
@@ -7,14 +7,12 @@ import { holdFreePort } from './ports.js';
 
 const PAUSE_MS = 50;
 
-export async function playOnRealSockets(
+export async function withRealCluster<T>(
   command: string[],
   folder: string,
-  steps: string[],
-): Promise<Difference | undefined> {
-  const reserved = [await holdFreePort(), await holdFreePort()];
-  for (const each of reserved) await each.release();
-  const ports = reserved.map(({ port }) => String(port));
+  ports: string[],
+  use: (cluster: Cluster) => Promise<T>,
+): Promise<T> {
   const probes = new Map<NodeName, LineProcess>();
   const cluster: Cluster = {
     async start(node) {
@@ -27,8 +25,20 @@ export async function playOnRealSockets(
     pause: () => sleep(PAUSE_MS),
   };
   try {
-    return await play(cluster, steps);
+    return await use(cluster);
   } finally {
     for (const probe of probes.values()) await probe.kill();
   }
+}
+
+/** Plays the steps on two free ports of the loopback interface. */
+export async function playOnRealSockets(
+  command: string[],
+  folder: string,
+  steps: string[],
+): Promise<Difference | undefined> {
+  const reserved = [await holdFreePort(), await holdFreePort()];
+  for (const each of reserved) await each.release();
+  const ports = reserved.map(({ port }) => String(port));
+  return withRealCluster(command, folder, ports, (cluster) => play(cluster, steps));
 }

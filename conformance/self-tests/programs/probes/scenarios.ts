@@ -402,7 +402,7 @@ export const UDP: Scenarios = {
   'TCP and UDP have separate ports': ['n1 listen', 'n1 udp bound', 'n1 udp bound -> in use'],
 };
 
-export const PYTHON: Scenarios = {
+const PYTHON: Scenarios = {
   'select reports a connection, data and the end of a stream': [
     'n2 listen',
     'n2 select 20 -> none',
@@ -479,7 +479,7 @@ export const PYTHON: Scenarios = {
   'shutdown wakes a thread that reads': [...EXCHANGED, 'n1 interrupt_recv -> eof'],
 };
 
-export const GO: Scenarios = {
+const GO: Scenarios = {
   // Python stops here, at a limit of its host.
   'a write that exceeds an answer of the driver protocol arrives intact': [
     ...CONNECTED,
@@ -528,3 +528,5 @@ export const GO: Scenarios = {
     'n2 accept 20 -> timeout',
   ],
 };
+
+export const OF_LANGUAGE: Record<string, Scenarios> = { Python: PYTHON, Go: GO };

@@ -1,67 +1,17 @@
 // The simulated sockets may do only what real ones can, or paxcheck would blame correct programs.
 // Each scenario must therefore hold both on the loopback interface and under simulation.
 
-import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { type Difference, NO_ANSWER, play } from './cluster.js';
+import { LANGUAGES } from './languages.js';
 import { type HeldPort, holdFreePort } from './ports.js';
 import { playOnRealSockets } from './real-cluster.js';
-import { GO, PYTHON, type Scenarios, STREAMS, TRANSFERS, UDP } from './scenarios.js';
+import { OF_LANGUAGE, STREAMS, TRANSFERS, UDP } from './scenarios.js';
 import { Adapter, type Faults, SimulatedCluster } from './simulated-cluster.js';
 
-const STARTERS = join(import.meta.dirname, '../../../starters');
-
 const RANDOM_SCHEDULES = 4;
-
-interface Language {
-  name: string;
-  isInstalled: boolean;
-  scenarios: Scenarios;
-  /** Assembles a project, and returns the commands of the probe and of its adapter. */
-  build(folder: string): { real: string[]; simulated: string[] };
-}
-
-const succeeds = (program: string, ...args: string[]) => spawnSync(program, args).status === 0;
-const copy = (from: string, to: string) => cpSync(from, to, { recursive: true });
-
-const python: Language = {
-  name: 'Python',
-  isInstalled: succeeds('python3', '-c', 'import sys; assert sys.version_info >= (3, 9)'),
-  scenarios: PYTHON,
-  build(folder) {
-    copy(join(import.meta.dirname, 'python'), folder);
-    copy(`${STARTERS}/program/python/paxos-program/paxos_program`, `${folder}/paxos_program`);
-    copy(`${STARTERS}/cluster/python/paxos-cluster/paxos_host.py`, `${folder}/paxos_host.py`);
-    // A version manager's launcher can take longer to start than Python does.
-    const script = 'import sys; print(sys.executable)';
-    const executable = execFileSync('python3', ['-c', script], { encoding: 'utf8' }).trim();
-    return { real: [executable, '-S', 'probe.py'], simulated: [executable, 'adapter.py'] };
-  },
-};
-
-const go: Language = {
-  name: 'Go',
-  isInstalled: succeeds('go', 'list', 'testing/synctest'),
-  scenarios: GO,
-  build(folder) {
-    const layer = `${folder}/paxosprogram`;
-    copy(`${STARTERS}/program/go/paxosprogram`, layer);
-    renameSync(`${layer}/_go.mod`, `${layer}/go.mod`);
-    for (const file of ['host.go', 'repeatable'])
-      copy(`${STARTERS}/cluster/go/paxoscluster/${file}`, `${layer}/${file}`);
-    copy(join(import.meta.dirname, 'go/adapter.go'), `${layer}/adapter.go`);
-    copy(join(import.meta.dirname, 'go/probe.go'), `${folder}/probe.go`);
-    writeFileSync(`${folder}/go.mod`, 'module probe\ngo 1.25\n');
-    const [real, simulated] = [`${folder}/real`, `${folder}/simulated`];
-    execFileSync('go', ['build', '-buildvcs=false', '-o', real], { cwd: folder });
-    execFileSync('go', ['run', './repeatable', 'program', '-o', simulated, '..'], { cwd: layer });
-    return { real: [real], simulated: [simulated] };
-  },
-};
 
 /** Whether the step failed visibly, after receiving nothing but the start of the expected data. */
 function isFailure({ step, seen }: Difference): boolean {
@@ -91,7 +41,7 @@ function randomFaults(seed: number): Faults {
 }
 
 // The scenarios state what Linux does. Other systems differ in details, such as an error's code.
-describe.skipIf(process.platform !== 'linux').each([python, go])('sockets in $name', (language) => {
+describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name', (language) => {
   describe.skipIf(!language.isInstalled)('real and simulated', () => {
     const folder = temporaryFolder();
     let realCommand: string[];
@@ -115,12 +65,15 @@ describe.skipIf(process.platform !== 'linux').each([python, go])('sockets in $na
     const simulate = (steps: string[], faults: Faults = {}) =>
       play(new SimulatedCluster(adapter, faults), steps);
 
-    test.each(Object.entries({ ...STREAMS, ...language.scenarios }))('%s', async (_, steps) => {
-      expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
-      expectNone(await simulate(steps), 'simulated');
-      const faults = { choose: (count: number) => count - 1, repeats: true };
-      expectNone(await simulate(steps, faults), 'reordered and repeated');
-    });
+    test.each(Object.entries({ ...STREAMS, ...OF_LANGUAGE[language.name] }))(
+      '%s',
+      async (_, steps) => {
+        expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
+        expectNone(await simulate(steps), 'simulated');
+        const faults = { choose: (count: number) => count - 1, repeats: true };
+        expectNone(await simulate(steps, faults), 'reordered and repeated');
+      },
+    );
 
     test.each(Object.entries(UDP))('%s', async (_, steps) => {
       expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
