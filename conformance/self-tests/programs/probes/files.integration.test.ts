@@ -39,7 +39,8 @@ function drawOperations(seed: number): string[] {
       `write ${path()} ${index}`,
       `rename ${path()} ${path()}`,
       `${pick(['mkdir', 'create'])} ${path()}`,
-      `${pick(['remove', 'rmdir', 'remove_all'])} ${path()}`,
+      `${pick(['remove', 'rmdir'])} ${path()}`,
+      `remove_all ${pick(folders)}`,
       `${pick(['list', 'stat'])} ${path()}`,
     ]),
   );

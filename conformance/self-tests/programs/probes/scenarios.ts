@@ -403,6 +403,18 @@ export const UDP: Scenarios = {
 };
 
 const PYTHON: Scenarios = {
+  'poll reports a hang-up once both directions have ended': [
+    ...CONNECTED,
+    'n1 shutdown',
+    'n2 poll -> readable',
+    'n2 shutdown',
+    'n2 poll -> hung up',
+  ],
+  'a waiting selector sees a socket that another thread registers': [
+    ...CONNECTED,
+    'n1 send a',
+    'n2 select_while_registering -> 1',
+  ],
   'select reports a connection, data and the end of a stream': [
     'n2 listen',
     'n2 select 20 -> none',
@@ -527,6 +539,31 @@ const GO: Scenarios = {
     'n1 connect_cancelled -> cancelled',
     'n2 accept 20 -> timeout',
   ],
+};
+
+/** These are played without faults, as `UDP` is. */
+export const UDP_OF_LANGUAGE: Record<string, Scenarios> = {
+  Python: {
+    "a connected UDP socket ignores its peer's port on another host": [
+      'n1 udp bound',
+      'n1 connect_udp',
+      'n1 udp_at 127.0.0.2 peer',
+      'n1 sendto_own stranger',
+      'n2 udp bound',
+      'n2 sendto a',
+      'n1 swap',
+      'n1 recv 9 -> a',
+    ],
+    'two addresses on one port get their own datagrams': [
+      'n1 udp bound',
+      'n1 udp_at 127.0.0.2 own',
+      'n1 sendto_own a 127.0.0.1',
+      'n1 sendto_own b 127.0.0.2',
+      'n1 recv 9 -> b',
+      'n1 swap',
+      'n1 recv 9 -> a',
+    ],
+  },
 };
 
 export const OF_LANGUAGE: Record<string, Scenarios> = { Python: PYTHON, Go: GO };

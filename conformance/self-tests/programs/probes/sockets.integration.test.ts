@@ -8,7 +8,7 @@ import { type Difference, NO_ANSWER, play } from './cluster.js';
 import { LANGUAGES } from './languages.js';
 import { type HeldPort, holdFreePort } from './ports.js';
 import { playOnRealSockets } from './real-cluster.js';
-import { OF_LANGUAGE, STREAMS, TRANSFERS, UDP } from './scenarios.js';
+import { OF_LANGUAGE, STREAMS, TRANSFERS, UDP, UDP_OF_LANGUAGE } from './scenarios.js';
 import { Adapter, type Faults, SimulatedCluster } from './simulated-cluster.js';
 
 const RANDOM_SCHEDULES = 4;
@@ -75,10 +75,13 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
       },
     );
 
-    test.each(Object.entries(UDP))('%s', async (_, steps) => {
-      expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
-      expectNone(await simulate(steps), 'simulated');
-    });
+    test.each(Object.entries({ ...UDP, ...UDP_OF_LANGUAGE[language.name] }))(
+      '%s',
+      async (_, steps) => {
+        expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
+        expectNone(await simulate(steps), 'simulated');
+      },
+    );
 
     // Loopback loses nothing, so this follows the manuals of `create_connection` and `DialTimeout`.
     test('a connect without an answer ends at its timeout', async () => {

@@ -90,6 +90,23 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       expect(printed).toEqual(['[7, 7, 7]']);
     });
 
+    test('every clock moves within a step', async () => {
+      const printed = await outputOf(
+        'clocks = [time.time, time.monotonic, time.perf_counter, time.perf_counter_ns]',
+        'print([clock() < clock() for clock in clocks])',
+      );
+      expect(printed).toEqual(['[True, True, True, True]']);
+    });
+
+    test('a wait is not shorter than its timeout, however often the clock was read', async () => {
+      const printed = await outputOf(
+        'readings = [time.monotonic() for _ in range(5000)]',
+        'time.sleep(1)',
+        'print(time.monotonic() - readings[-1] >= 1)',
+      );
+      expect(printed).toEqual(['True']);
+    });
+
     test('each script has its own arguments and modules', async () => {
       const node = new LoneNode({
         files: { 'state.py': 'seen = []' },
@@ -260,11 +277,6 @@ describe.runIf(canRunPrograms)('a Python program', () => {
         'a write that is not redirected',
         'import io; io.FileIO(os.path.dirname(__file__) + "/peers.txt", "w")',
         /a limit: .*this way of changing .*peers.txt/,
-      ],
-      [
-        "a removal through a folder's descriptor",
-        'os.remove("old.txt", dir_fd=os.open("data", os.O_RDONLY))',
-        /a limit: .*this way of changing old.txt/,
       ],
     ])('%s is refused', async (_, main, advice) => {
       const node = new LoneNode({ files: FILES, main });

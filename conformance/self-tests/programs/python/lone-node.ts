@@ -1,8 +1,9 @@
 /** Runs a program as the only node, on a network without faults. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { formatCommand } from '../../../../src/base/shell.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { type Answer, Probe } from '../../hosts/probe.js';
 import { copyLayer } from './layer.js';
@@ -19,6 +20,8 @@ export interface Project {
   readonly preamble?: string;
   /** The node of `host` and `port`, as an expression. */
   readonly nodeOf?: string;
+  /** A command that goes before Python's. */
+  readonly launcher?: readonly string[];
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -37,7 +40,8 @@ ${start.replaceAll(/^/gm, '    ')}
 serve_program({}, start, node_of=lambda host, port: ${nodeOf}, folder=os.path.dirname(__file__))
 `;
 
-let layerFolder: string | undefined;
+/** It is removed when the test file ends. */
+let layerFolder = '';
 
 export class LoneNode {
   /** Holds `project`, and is a place outside it. */
@@ -56,10 +60,15 @@ export class LoneNode {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     }
-    layerFolder ??= copyLayer();
-    const command = `PYTHONPATH='${layerFolder}' PYTHONHASHSEED=0 exec python3 '${this.project}/adapter.py'`;
+    if (!existsSync(layerFolder)) layerFolder = copyLayer();
+    const words = [...(project.launcher ?? []), 'python3', join(this.project, 'adapter.py')];
+    const command = `PYTHONPATH='${layerFolder}' PYTHONHASHSEED=0 exec ${formatCommand(words)}`;
     this.probe = new Probe(`cd project && ${command}`, this.folder);
     onTestFinished(() => this.probe.stop());
+  }
+
+  hello(): Promise<object> {
+    return this.probe.ask({ command: 'hello', versions: [1] });
   }
 
   /** Begins a new run. Like the methods below, returns the lines that the node then prints. */

@@ -1,7 +1,7 @@
 """Usage: probe.py OWN_PORT PEER_PORT
 
-Reads one socket operation per line, such as `recv 2`, and prints what it saw. An operation is a
-method of `Probe`, and acts on the newest socket.
+Reads one operation per line, such as `recv 2`, and prints what it saw. An operation is a
+method of `Probe`, and acts on a file or on the newest socket.
 """
 
 from __future__ import annotations
@@ -9,12 +9,17 @@ from __future__ import annotations
 import errno
 import itertools
 import select
+import selectors
 import socket
 import struct
 import sys
 import threading
 import time
 from pathlib import Path
+
+from files import FileProbe
+
+Sockets = list[socket.socket]
 
 OWN, PEER = (("127.0.0.1", int(port)) for port in sys.argv[1:3])
 ERROR_NAMES = {
@@ -23,13 +28,19 @@ ERROR_NAMES = {
     errno.EBADF: "closed",
     errno.ECONNREFUSED: "refused",
     errno.ECONNRESET: "reset",
+    errno.EEXIST: "exists",
+    errno.EINVAL: "invalid",
+    errno.EISDIR: "is a folder",
     errno.EISCONN: "connected",
     errno.EMSGSIZE: "too long",
     errno.ENOENT: "missing",
     errno.ENOTCONN: "not connected",
+    errno.ENOTDIR: "not a folder",
+    errno.ENOTEMPTY: "not empty",
     errno.EPIPE: "broken pipe",
     errno.ETIMEDOUT: "unreachable",
 }
+METHODS = {"in": "in_folder", "newest": "newest_file"}
 
 
 def name_of(error: OSError) -> str:
@@ -42,10 +53,10 @@ def pattern(size: int) -> bytes:
     return (bytes(range(251)) * (size // 251 + 1))[:size]
 
 
-class Probe:
+class Probe(FileProbe):
     def __init__(self) -> None:
-        self.listeners: list[socket.socket] = []
-        self.sockets: list[socket.socket] = []
+        self.listeners: Sockets = []
+        self.sockets: Sockets = []
         self.sender = PEER
 
     @property
@@ -171,6 +182,29 @@ class Probe:
             or "none"
         )
 
+    def poll(self) -> str:
+        poller = select.poll()
+        poller.register(self.newest, select.POLLIN)
+        [(_, events)] = poller.poll()
+        return "hung up" if events & select.POLLHUP else "readable"
+
+    def select_while_registering(self) -> str:
+        selector = selectors.DefaultSelector()
+        threading.Timer(
+            0.02, selector.register, [self.newest, selectors.EVENT_READ]
+        ).start()
+        return str(len(selector.select()))
+
+    def udp_at(self, ip: str, port: str) -> None:
+        self.udp()
+        self.newest.bind((ip, (OWN if port == "own" else PEER)[1]))
+
+    def sendto_own(self, text: str, ip: str = "127.0.0.1") -> None:
+        self.newest.sendto(text.encode(), (ip, OWN[1]))
+
+    def connect_udp(self) -> None:
+        self.newest.connect(PEER)
+
     def connect_nonblocking(self) -> None:
         self.sockets.append(socket.socket())
         self.newest.setblocking(False)
@@ -226,7 +260,9 @@ def main() -> None:
     for line in sys.stdin:
         operation, *arguments = line.split()
         try:
-            result = getattr(probe, operation)(*arguments) or "ok"
+            result = (
+                getattr(probe, METHODS.get(operation, operation))(*arguments) or "ok"
+            )
         except OSError as error:
             result = name_of(error)
         print(result, flush=True)

@@ -1,0 +1,76 @@
+"""A script's signals to itself. No other signal arrives, and none leaves the node."""
+
+from __future__ import annotations
+
+import _thread
+import os
+import signal
+from functools import partial
+from typing import Any
+
+from .patching import Replacements, do_nothing
+from .scheduler import scheduler
+from .scripts import Script, exit_at_once
+from .sockets import by_descriptor
+
+_IGNORED_BY_DEFAULT = (
+    *(signal.SIGCHLD, signal.SIGCONT, signal.SIGURG, signal.SIGWINCH),
+    signal.SIGPIPE,  # by Python
+)
+
+
+def _get_handler(number: int) -> Any:
+    default = signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
+    return scheduler.process.signal_handlers.get(number, default)
+
+
+def _set_handler(number: int, handler: object) -> Any:
+    previous = _get_handler(number)
+    scheduler.process.signal_handlers[number] = handler
+    return previous
+
+
+def _set_wakeup_descriptor(descriptor: int, **options: object) -> int:
+    process = scheduler.process
+    previous, process.wakeup_descriptor = process.wakeup_descriptor, descriptor
+    return previous
+
+
+def _raise(number: int = signal.SIGINT) -> None:
+    process, handler = scheduler.process, _get_handler(number)
+    if handler == signal.SIG_DFL and number not in (0, *_IGNORED_BY_DEFAULT):
+        exit_at_once(0)
+    if not callable(handler):
+        return
+    process.handled_signal_count += 1
+    if wakeup := by_descriptor.get(process.wakeup_descriptor):  # asyncio's
+        wakeup.send(bytes([number]))
+    script = Script.started.get(process)
+    main = script.main_fiber if script else scheduler.require_fiber("a signal")
+    scheduler.interrupt(main, partial(handler, int(number), None))
+
+
+def _kill(process_id: int, number: int) -> None:
+    if process_id != os.getpid():
+        scheduler.stop_at_limit(f"a signal to another process, {process_id}")
+    _raise(number)
+
+
+def _pause() -> None:
+    process = scheduler.process
+    seen = process.handled_signal_count
+    scheduler.wait(lambda: process.handled_signal_count > seen)
+
+
+def install() -> Replacements:
+    return [
+        (os.kill, _kill),
+        (signal.raise_signal, _raise),
+        (signal.pthread_kill, lambda thread, number: _raise(number)),
+        (_thread.interrupt_main, _raise),
+        (signal.signal, _set_handler),
+        (signal.getsignal, _get_handler),
+        (signal.set_wakeup_fd, _set_wakeup_descriptor),
+        (signal.siginterrupt, do_nothing),
+        (signal.pause, _pause),
+    ]
