@@ -129,6 +129,10 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
       ['in a thread', `threading.Thread(target=lambda: ${CREATE}).start()`],
       ['as the cause of another error', handling('raise ValueError("no store")')],
       ['as the cause of an exit', handling('sys.exit(1)')],
+      [
+        'as a file that is missing afterwards',
+        'libc.mkdir(folder + b"/new", 0o700); check(libc.creat(folder + b"/new/a", 0o600), FOLDER + "/new/a")',
+      ],
       ['in a printed line', handling('print("cannot save:", error)')],
     ])('%s', async (_, code) => {
       const [node, { folder }] = await setUp(`${C_LIBRARY}\n${code}`);
@@ -139,7 +143,7 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
 
     test('of a socket', async () => {
       const [node] = await setUp(
-        `${C_LIBRARY}\ntry: open_socket(2, 1)\n` +
+        `${C_LIBRARY}\ntry: check(libc.connect(open_socket(2, 1), LISTENER, 16))\n` +
           'except OSError as error: raise RuntimeError(f"cannot connect to port 5432: {error}")',
       );
       await expect(node.start()).rejects.toThrow(/a limit: .*a real socket.*port 5432/);
@@ -159,11 +163,14 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
     expect(await node.start()).toEqual(['Permission denied for user 7']);
   });
 
-  test('fails by a denial that a real system would give too', async () => {
-    const [node] = await setUp(
-      'socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("255.255.255.255", 8000))',
-    );
-    await expect(node.start()).rejects.toThrow(/an error: PermissionError/);
+  test.each([
+    'socket.socket(type=socket.SOCK_DGRAM).sendto(b"", ("255.255.255.255", 8000))',
+    'open(FOLDER + "/missing")',
+    'try: open(FOLDER + "/missing")\nexcept OSError as error: raise ValueError(str(error))',
+    'check(libc.open(b"missing", 0), os.path.abspath("missing"))',
+  ])('fails by an error that a real system would give too: %s', async (code) => {
+    const [node] = await setUp(`${C_LIBRARY}\n${code}`);
+    await expect(node.start()).rejects.toThrow(/an error: \w+Error: \[Errno/);
   });
 
   describe('does no harm through the standard library, even without the kernel', () => {

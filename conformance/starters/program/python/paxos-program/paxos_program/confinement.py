@@ -35,7 +35,13 @@ _ARCHITECTURES = (0xC000003E, 0xC00000B7)
 # The numbers of system calls, on each of the machines that has them.
 _SECCOMP = (317, 277)
 _REFUSED_CALLS: Calls = {
-    "socket": (41, 198),
+    # A socket may be created, because libraries then name the address that is refused.
+    "connect": (42, 203),
+    "bind": (49, 200),
+    "listen": (50, 201),
+    "sendto": (44, 206),
+    "sendmsg": (46, 211),
+    "sendmmsg": (307, 269),
     "io_uring_setup": (425, 425),
     "kill": (62, 129),
     "tkill": (200, 130),
@@ -111,6 +117,7 @@ def _build_filter(machine: int) -> Instructions:
 
 class Kernel:
     def __init__(self) -> None:
+        self.folder = ""
         self._ctypes: Any = None
         self._libc: Any = None
         self._landlock_version = 0
@@ -147,6 +154,7 @@ class Kernel:
 
     def confine_to(self, folder: str) -> None:
         """Applies as `filter_calls` does, and cannot be undone or widened."""
+        self.folder = os.path.realpath(folder)
         if self._landlock_version < _FIRST_USABLE_VERSION:
             return
         changes = _WRITE | _CHANGE_ENTRIES

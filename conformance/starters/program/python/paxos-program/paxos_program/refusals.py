@@ -9,12 +9,12 @@ import traceback
 
 from .confinement import kernel
 
-_DENIAL = re.compile(os.strerror(errno.EACCES), re.IGNORECASE)
-_SOCKET = re.compile(r"\bsocket|\bconnect", re.IGNORECASE)
-_PATH = re.compile(r"(?<!\w)/\w")
+_DENIED, _MISSING = os.strerror(errno.EACCES), os.strerror(errno.ENOENT)
+_SOCKET = re.compile(r"\b(socket|connect|bind)", re.IGNORECASE)
+_PATH = re.compile(r"(?<![\w.])/\w\S*")
 
 _SOCKET_ADVICE = (
-    "a real socket, which C code has tried to open. In `start`, replace that library or "
+    "a real socket, which C code has tried to use. In `start`, replace that library or "
     "call with one that is written in Python, or turn it off"
 )
 _FILE_ADVICE = (
@@ -30,24 +30,39 @@ def _advise(text: str) -> str:
 
 def advise_on_error(error: BaseException) -> str | None:
     """Also looks at the errors from which this one arose."""
-    link: BaseException | None = error
-    seen = set()
-    while kernel.may_refuse and link is not None and id(link) not in seen:
-        seen.add(id(link))
-        text = traceback.format_exception_only(type(link), link)[-1]
-        if _DENIAL.search(text) and not _is_simulated(link):
-            return _advise(text)
-        link = link.__cause__ or link.__context__
-    return None
+    if not kernel.may_refuse:
+        return None
+    causes, advice = [_DENIED, _MISSING], None
+    for link in reversed(_list_chain(error)):
+        text = f"{type(link).__name__}: {link}"
+        if _is_simulated(link):
+            # A later error may quote this one.
+            causes = [cause for cause in causes if cause not in text]
+        elif any(cause in text and _is_refusal(cause, text) for cause in causes):
+            advice = _advise(text)
+    return advice
+
+
+def _is_refusal(cause: str, text: str) -> bool:
+    """A library may ignore that it cannot create a folder, and then miss a file in it."""
+    paths = _PATH.findall(text)
+    return cause == _DENIED or any(kernel.folder not in path for path in paths)
 
 
 def advise_on_line(line: str) -> str | None:
     """A line must also name what was refused, since a program may deny its own clients."""
-    is_refusal = _DENIAL.search(line) and (_PATH.search(line) or _SOCKET.search(line))
+    is_refusal = _DENIED in line and (_PATH.search(line) or _SOCKET.search(line))
     return _advise(line) if kernel.may_refuse and is_refusal else None
 
 
+def _list_chain(error: BaseException) -> list[BaseException]:
+    chain = [error]
+    while (link := chain[-1].__cause__ or chain[-1].__context__) and link not in chain:
+        chain.append(link)
+    return chain
+
+
 def _is_simulated(error: BaseException) -> bool:
-    """The layer raises what a real system would, as for a forbidden broadcast."""
+    """The layer raises only what a real system would, as for a forbidden broadcast."""
     frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
     return bool(frames) and frames[-1].f_globals.get("__package__") == __package__
