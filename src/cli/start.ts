@@ -9,6 +9,7 @@ import { goToUserFolder } from '../inputs/paths.js';
 import { createProgram } from './cli.js';
 import { withDelayedOptimization } from './loader/optimization.js';
 import { reportFailure } from './terminal/failure.js';
+import { bindToLauncher } from './terminal/interrupt.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 import { reportFailedSaves } from './terminal/save-text.js';
 import { printStrictNote } from './terminal/strict-note.js';
@@ -25,6 +26,7 @@ export async function start(commandName: string | undefined): Promise<void> {
   process.on('uncaughtException', onStrayError);
   process.on('unhandledRejection', onStrayError);
   try {
+    bindToLauncher();
     goToUserFolder();
     const rootCommand = await createProgram(commandName);
     await (['check', 'explore', 'drive'].includes(commandName ?? '')

@@ -13,7 +13,7 @@ import {
   SetupStopped,
 } from '../../engine/search-limits.js';
 import { LONG_SEARCH_SECONDS } from '../../report/explore/reduction-text.js';
-import { REPEATED_SIGNAL_MS } from '../terminal/interrupt.js';
+import { REPEATED_SIGNAL_MS, onFirstInterrupt } from '../terminal/interrupt.js';
 import { printError, sleepSync } from '../terminal/print.js';
 import { type ProgressLine, createProgressLine } from '../terminal/progress.js';
 
@@ -49,22 +49,6 @@ const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
   fractionDone < 0.02
     ? ''
     : `, about ${count(Math.ceil((elapsedMs / fractionDone - elapsedMs) / 1000))} s left`;
-
-/**
- * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second
- * one ends the process.
- */
-function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => void } {
-  let wasInterrupted = false;
-  const dispose = (): void => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
-  const onSignal = (): void => {
-    wasInterrupted = true;
-    sleepSync(REPEATED_SIGNAL_MS);
-    dispose();
-  };
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
-  return { wasInterrupted: () => wasInterrupted, dispose };
-}
 
 /** Runs a generator to its end, letting the event loop deliver signals after every yield. */
 export async function runInterruptibly<T>(generator: Generator<unknown, T>): Promise<T> {
@@ -113,7 +97,8 @@ export async function withSearchLimits<T>(
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
   const progressLine = createProgressLine(json, FIRST_PROGRESS_MS);
-  const interruptWatcher = watchForInterrupt();
+  let wasInterrupted = false;
+  const interruptWatcher = onFirstInterrupt(() => (wasInterrupted = true));
   let shownAdvice: string | undefined;
   const showStatus = (text: () => string, advice: string | undefined): void => {
     const isNewAdvice = advice !== undefined && advice !== shownAdvice;
@@ -143,11 +128,7 @@ export async function withSearchLimits<T>(
         ...(maxStates !== undefined && { maxStates }),
         maxBytes: memory ?? defaultMemoryBytes(),
         interrupted: () =>
-          interruptWatcher.wasInterrupted()
-            ? 'interrupt'
-            : elapsedMs() > maxSeconds * 1000
-              ? 'time'
-              : null,
+          wasInterrupted ? 'interrupt' : elapsedMs() > maxSeconds * 1000 ? 'time' : null,
         runSetup: (setup) => runSetup(() => setup(showSetup), maxSeconds * 1000 - elapsedMs()),
         progress: showProgress,
       },

@@ -2,7 +2,8 @@
  * Runs cleanup actions (ending child processes, removing folders) when paxcheck exits, including by
  * a signal or `process.exit`. SIGKILL cannot be caught; watchdog.ts covers that case.
  */
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+import { ENDING_SIGNALS } from '../../base/signals.js';
 
 const pendingCleanups = new Set<() => void>();
 
@@ -21,12 +22,12 @@ function onSignal(signal: NodeJS.Signals): void {
 
 function installExitHandlers(): void {
   process.on('exit', runAllCleanups);
-  for (const signal of SIGNALS) process.on(signal, onSignal);
+  for (const signal of ENDING_SIGNALS) process.on(signal, onSignal);
 }
 
 function removeExitHandlers(): void {
   process.off('exit', runAllCleanups);
-  for (const signal of SIGNALS) process.off(signal, onSignal);
+  for (const signal of ENDING_SIGNALS) process.off(signal, onSignal);
 }
 
 /**
