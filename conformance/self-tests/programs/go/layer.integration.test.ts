@@ -250,7 +250,7 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
     test('is warned of state from a real run', async () => {
       const { n1 } = await Network.start(probe);
       await expect(n1.type('read config.txt', 'write config.txt')).rejects.toThrow(
-        /^limit: n1 reads .*config.txt and then changes it/,
+        /^limit: n1 reads and changes .*config.txt/,
       );
     });
 

@@ -539,6 +539,53 @@ const GO: Scenarios = {
     'n1 connect_cancelled -> cancelled',
     'n2 accept 20 -> timeout',
   ],
+  'two addresses on one port get their own connections': [
+    'n2 listen',
+    'n2 listen_at 127.0.0.2',
+    'n2 listen_at 127.0.0.2 -> in use',
+    'n1 connect',
+    'n2 accept 20 -> timeout',
+    'n1 connect_at 127.0.0.2',
+    'n2 accept',
+    'n2 unlisten',
+    'n2 listen -> in use',
+  ],
+  'a port is shared only if all its listeners allow that': [
+    'n1 listen',
+    'n1 listen_shared -> in use',
+    'n2 listen_shared',
+    'n2 listen_shared',
+    'n2 unlisten',
+    'n2 listen -> in use',
+    'n1 connect',
+  ],
+  "a connected UDP socket ignores its peer's port on another host": [
+    'n1 udp_between',
+    'n1 send_as_stranger',
+    'n2 udp bound',
+    'n2 sendto a',
+    'n1 recv 9 -> a',
+  ],
+  'a call takes time, and a wait its whole timeout': [
+    'n1 measure -> true',
+    'n1 waits_in_full -> true true',
+  ],
+  'a signal to itself reaches whoever has asked for it': [
+    'n1 catch TERM',
+    'n1 raise TERM -> terminated',
+    'n1 raise 0 -> nothing',
+    'n1 raise USR1 -> nothing',
+    'n1 raise_in_context USR1',
+    'n1 ignore TERM',
+    'n1 raise TERM -> nothing',
+  ],
+  'a signal that is no longer caught ends the program': [
+    ...CONNECTED,
+    'n1 catch TERM',
+    'n1 stop_catching',
+    'n1 raise TERM &',
+    'n2 recv 9 -> eof',
+  ],
 };
 
 /** These are played without faults, as `UDP` is. */

@@ -1,7 +1,7 @@
 // Usage: probe OWN_PORT PEER_PORT
 //
-// Reads one socket operation per line, such as "recv 2", and prints what it saw. An operation acts
-// on the newest connection.
+// Reads one operation per line, such as "recv 2", and prints what it saw. Those in this file act on
+// the newest connection.
 package main
 
 import (
@@ -73,6 +73,18 @@ func udpAddress(address string) *net.UDPAddr {
 		panic(err)
 	}
 	return resolved
+}
+
+func withHost(host, address string) string {
+	_, port, _ := net.SplitHostPort(address)
+	return net.JoinHostPort(host, port)
+}
+
+func reusePort(_, _ string, socket syscall.RawConn) error {
+	const reusePortOnLinux = 15
+	return socket.Control(func(descriptor uintptr) {
+		syscall.SetsockoptInt(int(descriptor), syscall.SOL_SOCKET, reusePortOnLinux, 1)
+	})
 }
 
 func unixPath(address string) string {
@@ -261,12 +273,31 @@ func (p *probe) perform(operation, argument string) string {
 		}
 		_, err := io.Copy(connection, connection)
 		return nameOf(err)
+	case "listen_at":
+		return p.listen("tcp", withHost(argument, p.own))
+	case "listen_shared":
+		var err error
+		p.listener, err = (&net.ListenConfig{Control: reusePort}).Listen(context.Background(), "tcp", p.own)
+		return nameOf(err)
+	case "connect_at":
+		return p.add(net.Dial("tcp", withHost(argument, p.peer)))
+	case "udp_between":
+		return p.add(net.DialUDP("udp", udpAddress(p.own), udpAddress(p.peer)))
+	case "send_as_stranger":
+		stranger, err := net.DialUDP("udp", udpAddress(withHost("127.0.0.2", p.peer)), udpAddress(p.own))
+		if err == nil {
+			_, err = stranger.Write([]byte("stranger"))
+		}
+		return nameOf(err)
 	case "connect_cancelled":
 		cancelled, cancel := context.WithCancel(context.Background())
 		cancel()
 		return p.add(new(net.Dialer).DialContext(cancelled, "tcp", p.peer))
 	}
-	panic("unknown operation " + operation)
+	if result, isKnown := performOnFiles(operation, argument); isKnown {
+		return result
+	}
+	return processOperations[operation](argument)
 }
 
 func main() {

@@ -5,6 +5,7 @@ package paxcheck
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"syscall"
 )
 
@@ -22,7 +23,10 @@ type datagramSocket struct {
 	inbox []*datagram
 }
 
-func (s *datagramSocket) Close() error { return s.unbind() }
+func (s *datagramSocket) Close() error {
+	process.network.bound.unbind(s.local, s)
+	return s.socket.Close()
+}
 
 func (s *datagramSocket) Receive(buffer []byte) (int, netip.AddrPort, error) {
 	if err := s.waitUntil(&s.readDeadline, func() bool { return len(s.inbox) > 0 }); err != nil {
@@ -60,9 +64,12 @@ func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) 
 func (n *network) receiveDatagram(from string, received *datagram) {
 	n.senders[received.From] = from
 	to := endpoint{Network: "udp", IP: netip.AddrPortFrom(loopback, received.Port)}
-	s, isBound := n.bound[to.port()].(*datagramSocket)
-	if isBound && (s.peer == "" || s.peer == from && s.remote.IP.Port() == received.From.Port()) {
-		s.inbox = append(s.inbox, received)
-		s.raise()
+	for _, bound := range slices.Backward(n.bound[to.port()]) {
+		// The node stands for the host, since it may not know the IP address at which others reach it.
+		if s := bound.socket.(*datagramSocket); s.peer == "" || s.peer == from && s.remote.IP.Port() == received.From.Port() {
+			s.inbox = append(s.inbox, received)
+			s.raise()
+			return
+		}
 	}
 }

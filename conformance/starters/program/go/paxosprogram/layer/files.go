@@ -3,167 +3,318 @@
 package paxcheck
 
 import (
+	"cmp"
+	"fmt"
+	"internal/syscall/unix"
+	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
-	"strings"
 	"syscall"
 )
 
-// outsideFolder, within the node's folder, holds what it writes to other places.
-const outsideFolder = ".outside"
+// layerDescriptor marks the layer's own changes of modes, owners and times, since the kernel refuses
+// all others. It is never open, and an absolute path needs no folder.
+const layerDescriptor = syscall.HostedDescriptor + 1
 
-// files lets a program read the user's files, and keeps all its writes in the node's folder.
+var harmlessDevices = []string{os.DevNull, "/dev/zero", "/dev/random", "/dev/urandom"}
+
+// files answers the program's system calls on files, and keeps every change in the node's folder.
 type files struct {
-	home, working string
-	borrowed      map[string]string // the user's files that it has read, by the path of its own
-	removed       []string          // paths at which the user's files no longer show
-	isBusy        bool              // whether a system call is made here, and not by the program
+	overlay
+	working place
+	opened  map[int]openFile // by descriptor, even if that has been closed since
 }
 
-func confineFiles(home string, removed []string) *files {
-	f := &files{isBusy: true, borrowed: map[string]string{}, removed: removed}
-	syscall.Hosted.PathToOpen = func(path string, flags int) string {
-		return f.translate(path, func(own, original string) string { return f.chooseToOpen(own, original, flags) })
-	}
-	syscall.Hosted.PathToInspect = func(path string) string { return f.translate(path, chooseExisting) }
-	syscall.Hosted.PathToChange = func(path string) string { return f.translate(path, f.chooseCopy) }
-	syscall.Hosted.PathToRemove = func(path string) string { return f.translate(path, f.chooseToRemove) }
-	syscall.Hosted.ChangeDirectory = f.changeDirectory
+type openFile struct {
+	place
+	realPath string
+}
+
+func newFiles(home string, removed map[string]bool) *files {
 	panicOnError(os.Chdir(home))
-	home, err := syscall.Getwd() // without symbolic links, as the program will see it
+	home, err := syscall.Getwd() // without symbolic links, as the system will report it
 	panicOnError(err)
-	f.home, f.working, f.isBusy = home, home, false
+	f := &files{overlay{home, map[string]bool{}, oldState{}, fileTimes{}}, project, map[int]openFile{}}
+	maps.Copy(f.removed, removed)
+	syscall.Hosted.List = func(folder int) (names []string, err error) {
+		runtime.AsLayer(func() { names, err = f.list(f.placeOf(folder)) })
+		return names, err
+	}
 	return f
 }
 
-func exists(path string) bool {
-	var status syscall.Stat_t
-	return syscall.Lstat(path, &status) == nil
-}
-
-func isWithin(folder, path string) bool {
-	return path == folder || strings.HasPrefix(path, folder+"/")
-}
-
-// translate chooses between the node's own path and the user's.
-func (f *files) translate(path string, choose func(own, original string) string) string {
-	if f.isBusy || path == "" {
-		return path
+// Copy gives the node its own copy of files or folders from before the test, which it may then read
+// and change. After a restart, it leaves them as they are.
+func (p *Process) Copy(paths ...string) {
+	f := p.files
+	for _, path := range paths {
+		copied := f.locate(project, path)
+		runtime.AsLayer(func() { panicOnError(f.copy(copied, needsTree)) })
+		maps.DeleteFunc(f.oldState, func(path string, _ *oldFile) bool { return isWithin(copied.path, path) })
 	}
+}
+
+// placeOf returns no path for something that is no file, such as a pipe.
+func (f *files) placeOf(descriptor int) place {
+	switch realPath := syscall.HostedPathOf(descriptor); {
+	case realPath == f.opened[descriptor].realPath:
+		return f.opened[descriptor].place
+	case filepath.IsAbs(realPath):
+		return f.locate(project, realPath)
+	}
+	return place{}
+}
+
+// A target is a place that a call names.
+type target struct {
+	place
+	argument int // which has the path, or -1 if a descriptor alone names it
+}
+
+func (f *files) takeTarget(c *call) target {
 	freezeIfExited()
-	f.isBusy = true
-	defer func() { f.isBusy = false }()
-	own, original := f.locate(path)
-	if slices.ContainsFunc(f.removed, func(removed string) bool { return isWithin(removed, own) }) {
-		original = own
+	descriptor, path := unix.AT_FDCWD, ""
+	if c.form != byPath {
+		descriptor = c.takeNumber()
 	}
-	return choose(own, original)
+	if c.form != byDescriptor {
+		path = c.takeText()
+	}
+	start := f.working
+	if descriptor != unix.AT_FDCWD && !filepath.IsAbs(path) {
+		start = f.placeOf(descriptor)
+	}
+	switch {
+	case path != "" && start.path != "":
+		return target{f.locate(start, path), c.taken - 1}
+	case path == "" && descriptor != unix.AT_FDCWD:
+		return target{start, -1}
+	}
+	return target{argument: -1}
 }
 
-func (f *files) locate(path string) (own, original string) {
-	own = filepath.Clean(path)
-	if !filepath.IsAbs(path) {
-		own = filepath.Join(f.working, path)
-	} else if isWithin(process.Dir, own) {
-		own = f.home + strings.TrimPrefix(own, process.Dir)
+func (t target) redirect(c *call, realPath string) {
+	if t.argument >= 0 {
+		c.SetText(t.argument, realPath)
 	}
-	if original, isOutside := strings.CutPrefix(own, filepath.Join(f.home, outsideFolder)+"/"); isOutside {
-		return own, "/" + original
-	}
-	original = own
-	if isWithin(f.home, own) || !filepath.IsAbs(path) && isWithin(f.home, f.working) {
-		relative, _ := filepath.Rel(f.home, own)
-		original = findInSources(relative)
-	}
-	if !isWithin(f.home, own) {
-		own = filepath.Join(f.home, outsideFolder, original)
-	}
-	return own, original
 }
 
-// findInSources prefers the first folder that has the file, and then one that has its parent.
-func findInSources(relative string) string {
-	for _, wanted := range []string{relative, filepath.Dir(relative)} {
-		for _, folder := range sourceFolders {
-			if exists(filepath.Join(folder, wanted)) {
-				return filepath.Join(folder, relative)
-			}
+// redirectToCopy prepares a call that changes the target.
+func (f *files) redirectToCopy(c *call, t target, needed need) error {
+	if t.argument < 0 {
+		return syscall.ENOENT
+	}
+	t.redirect(c, f.own(t.place))
+	return f.copy(t.place, needed)
+}
+
+func (f *files) inspect(c *call) error {
+	f.times.stamp()
+	if c.form != byDescriptor {
+		t := f.takeTarget(c)
+		t.redirect(c, f.find(t.place))
+	}
+	return c.Perform()
+}
+
+func (f *files) open(c *call) error {
+	t, flags := f.takeTarget(c), c.takeNumber()
+	c.SetArgument(c.taken-1, uintptr(flags&^syscall.O_SYNC))
+	if t.argument < 0 {
+		return syscall.ENOENT
+	} else if slices.Contains(harmlessDevices, t.path) {
+		t.redirect(c, t.path)
+		return c.Perform()
+	}
+	reads, writes := flags&syscall.O_ACCMODE != syscall.O_WRONLY, flags&syscall.O_ACCMODE != syscall.O_RDONLY
+	creates, truncates := flags&syscall.O_CREAT != 0, flags&syscall.O_TRUNC != 0
+
+	realPath, own := f.find(t.place), f.own(t.place)
+	info, missing := os.Stat(realPath)
+	if missing == nil && realPath != own && !info.IsDir() && !info.Mode().IsRegular() {
+		stopAtLimit(fmt.Sprintf("opens %s, a device, pipe or socket that is not its own. Give it a plain file for the test.", realPath))
+	}
+	// Nodes that lock a folder must not meet each other.
+	if writes || creates || truncates || missing == nil && info.IsDir() {
+		needed := needsContent
+		if truncates && flags&syscall.O_EXCL == 0 {
+			needed = needsName
+		}
+		if err := f.copy(t.place, needed); err != nil {
+			return err
+		}
+		realPath = own
+	} else if realPath != own {
+		f.oldState.add(t.path, realPath)
+	}
+	t.redirect(c, realPath)
+	if err := c.Perform(); err != nil {
+		return err
+	}
+
+	f.opened[int(c.Result)] = openFile{t.place, realPath}
+	if missing != nil {
+		f.times.noteEntry(own)
+	} else if truncates {
+		f.oldState.noteReplacement(t.path)
+		f.times.noteChange(own)
+	}
+	f.oldState.noteUse(t.path, reads, writes)
+	return nil
+}
+
+func (f *files) create(c *call) error {
+	t := f.takeTarget(c)
+	if err := f.redirectToCopy(c, t, needsContent); err != nil {
+		return err
+	}
+	if err := c.Perform(); err != nil {
+		return err
+	}
+	f.times.noteEntry(f.own(t.place))
+	return nil
+}
+
+func (f *files) link(c *call) error {
+	if err := f.redirectToCopy(c, f.takeTarget(c), needsContent); err != nil {
+		return err
+	}
+	return f.create(c)
+}
+
+func (f *files) rename(c *call) error {
+	from, to := f.takeTarget(c), f.takeTarget(c)
+	if err := cmp.Or(f.redirectToCopy(c, from, needsTree), f.redirectToCopy(c, to, needsTree)); err != nil {
+		return err
+	}
+	f.times.stamp()
+	if err := c.Perform(); err != nil {
+		return err
+	}
+	f.hide(from.place)
+	f.hide(to.place)
+	delete(f.times, f.own(to.place)) // The file itself is as old as it was.
+	return nil
+}
+
+func (f *files) unlink(c *call) error {
+	t := f.takeTarget(c)
+	return f.remove(c, t, c.form == fromFolder && c.takeNumber()&unix.AT_REMOVEDIR != 0)
+}
+
+func (f *files) removeFolder(c *call) error { return f.remove(c, f.takeTarget(c), true) }
+
+func (f *files) remove(c *call, t target, expectsFolder bool) error {
+	needed := needsName
+	if expectsFolder {
+		if names, _ := f.list(t.place); len(names) > 0 && t.argument >= 0 {
+			return syscall.ENOTEMPTY
+		}
+		needed = needsContent // A file stays.
+	}
+	if err := f.redirectToCopy(c, t, needed); err != nil {
+		return err
+	}
+	if err := c.Perform(); err != nil {
+		return err
+	}
+	f.hide(t.place)
+	return nil
+}
+
+func (f *files) truncate(c *call) error {
+	t := f.takeTarget(c)
+	if err := f.redirectToCopy(c, t, needsContent); err != nil {
+		return err
+	}
+	if err := c.Perform(); err != nil {
+		return err
+	}
+	if size := c.takeNumber(); size == 0 {
+		f.oldState.noteReplacement(t.path)
+	}
+	f.oldState.noteUse(t.path, false, true)
+	f.times.noteChange(f.own(t.place))
+	return nil
+}
+
+func (f *files) write(c *call) error {
+	if descriptor := c.takeNumber(); descriptor > syscall.Stderr {
+		if realPath := syscall.HostedPathOf(descriptor); isWithin(f.home, realPath) {
+			f.times.noteChange(realPath)
 		}
 	}
-	return filepath.Join(sourceFolders[0], relative)
+	return c.Perform()
 }
 
-func chooseExisting(own, original string) string {
-	if !exists(own) && exists(original) {
-		return original
+// changeAttribute changes the node's copy, also if the program has opened the user's file.
+func (f *files) changeAttribute(c *call, change func(own string) error) error {
+	t := f.takeTarget(c)
+	if c.form == byDescriptor && (t.path == "" || !exists(f.find(t.place))) {
+		return nil // No one could see the change.
+	} else if t.path == "" {
+		return syscall.ENOENT
 	}
-	return own
+	if err := f.copy(t.place, needsContent); err != nil {
+		return err
+	}
+	f.times.stamp()
+	return change(f.own(t.place))
 }
 
-func (f *files) chooseToOpen(own, original string, flags int) string {
-	const writes = syscall.O_WRONLY | syscall.O_RDWR | syscall.O_CREAT | syscall.O_TRUNC
-	if original == os.DevNull {
-		return original
-	} else if flags&writes == 0 {
-		path := chooseExisting(own, original)
-		if info, err := os.Stat(path); path != own && err == nil && !info.IsDir() {
-			f.borrowed[own] = original
-		}
-		return path
-	}
-	if flags&syscall.O_CREAT != 0 {
-		return f.chooseOwn(own, original)
-	}
-	return f.chooseCopy(own, original)
-}
-
-// chooseCopy serves a call that needs the file to exist.
-func (f *files) chooseCopy(own, original string) string {
-	f.chooseOwn(own, original)
-	if info, err := os.Stat(original); err == nil && info.Mode().IsRegular() && !exists(own) {
-		if content, err := os.ReadFile(original); err == nil {
-			panicOnError(os.WriteFile(own, content, 0o644))
-		}
-	}
-	return own
-}
-
-func (f *files) chooseOwn(own, original string) string {
-	if borrowed, found := f.borrowed[own]; found {
-		f.isBusy = false
-		stopAtLimit("reads " + borrowed + " and then changes it, so it is probably state from a real run, " +
-			"with which every node would start. Move it away, or let the adapter's Args write the node's own copy.")
-	}
-	if !exists(filepath.Dir(own)) && exists(filepath.Dir(original)) {
-		_ = os.MkdirAll(filepath.Dir(own), 0o755) // The program's own call reports a failure.
-	}
-	return own
-}
-
-// chooseToRemove hides the user's file or folder, and puts one there for the call to remove.
-func (f *files) chooseToRemove(own, original string) string {
-	f.chooseCopy(own, original)
-	if original != own && exists(original) {
-		if f.removed = append(f.removed, own); !exists(own) {
-			_ = os.WriteFile(own, nil, 0o644)
-		}
-	}
-	return own
-}
-
-func (f *files) changeDirectory(path string) (err error) {
-	if f.isBusy {
-		return syscall.Chdir(path)
-	}
-	f.translate(path, func(own, original string) string {
-		if info, problem := os.Stat(original); problem == nil && info.IsDir() {
-			_ = os.MkdirAll(own, 0o755)
-		}
-		if err = syscall.Chdir(own); err == nil {
-			f.working = own
-		}
-		return own
+func (f *files) changeMode(c *call) error {
+	return f.changeAttribute(c, func(own string) error {
+		return unix.Fchmodat(layerDescriptor, own, uint32(c.takeNumber()), 0)
 	})
-	return err
+}
+
+func (f *files) changeOwner(c *call) error {
+	return f.changeAttribute(c, func(own string) error {
+		user, group := c.takeNumber(), c.takeNumber()
+		return unix.Fchownat(layerDescriptor, own, user, group, 0)
+	})
+}
+
+func (f *files) changeTimes(c *call) error {
+	return f.changeAttribute(c, func(own string) error {
+		if c.Pointer(c.taken) == nil {
+			f.times.noteChange(own)
+		}
+		return unix.Utimensat(layerDescriptor, own, (*[2]syscall.Timespec)(c.Pointer(c.taken)), 0)
+	})
+}
+
+func (f *files) refuseChange(c *call) error {
+	stopAtLimit(fmt.Sprintf("changes %s with the system call %s, which the host does not simulate. "+
+		"Use a function of package os instead, or leave that out of the test.", f.takeTarget(c).path, c.name))
+	return nil
+}
+
+func (f *files) changeWorkingFolder(c *call) error {
+	t := f.takeTarget(c)
+	if t.path == "" {
+		return syscall.ENOENT
+	}
+	if err := f.enter(t.place); err != nil {
+		return err
+	}
+	f.working = t.place
+	return nil
+}
+
+// getWorkingFolder makes that folder, which most programs never need.
+func (f *files) getWorkingFolder(c *call) error {
+	if err := f.enter(f.working); err != nil {
+		return err
+	}
+	return c.Perform()
+}
+
+func (f *files) enter(p place) error {
+	if err := f.copy(p, needsContent); err != nil {
+		return err
+	}
+	return syscall.Chdir(f.own(p))
 }

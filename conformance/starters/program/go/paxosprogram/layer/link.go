@@ -83,8 +83,8 @@ func (n *network) dial(ctx context.Context, local, remote endpoint) (*connection
 	peer := n.nodeAt(remote)
 	remote = remote.reached()
 	if peer == process.ID || peer == Nobody {
-		l, isListening := n.bound[remote.port()].(*listener)
-		if !isListening || peer == Nobody {
+		l := n.bound.listenerAt(remote)
+		if l == nil || peer == Nobody {
 			return nil, refusal
 		}
 		c, twin := n.newConnection(connectionKey{}, local, remote), n.newConnection(connectionKey{}, remote, local)
@@ -145,8 +145,8 @@ func (n *network) receiveSegment(from string, received message) {
 func (n *network) admit(key connectionKey, s *segment) *connection {
 	c := n.newConnection(key, *s.To, *s.From)
 	dialer, number := fmt.Sprint(key.peer, " ", key.id[0]), key.id[1]
-	l, isListening := n.bound[s.To.port()].(*listener)
-	if c.isBroken = !isListening || number <= n.acceptedEarlier[dialer]; !c.isBroken {
+	l := n.bound.listenerAt(*s.To)
+	if c.isBroken = l == nil || number <= n.acceptedEarlier[dialer]; !c.isBroken {
 		n.accepted[dialer] = max(n.accepted[dialer], number)
 		l.backlog = append(l.backlog, c)
 		l.raise()

@@ -28,7 +28,7 @@ type message struct {
 type network struct {
 	addressBook
 	host        *Host
-	bound       map[string]net.HostedSocket // listeners and datagram sockets, by port
+	bound       ports
 	connections map[connectionKey]*connection
 	opened      []*connection
 	touched     []*connection              // those that have changed in this step
@@ -52,7 +52,7 @@ func newNetwork(host *Host, acceptedEarlier map[string]int) *network {
 			senders:   map[netip.AddrPort]string{},
 		},
 		host:        host,
-		bound:       map[string]net.HostedSocket{},
+		bound:       ports{},
 		connections: map[connectionKey]*connection{},
 		dialCounts:  map[string]int{},
 		listening:   map[string]map[string]bool{},
@@ -70,7 +70,7 @@ func newNetwork(host *Host, acceptedEarlier map[string]int) *network {
 	return n
 }
 
-func (n *network) open(ctx context.Context, name string, localAddress, remoteAddress net.Addr) (net.HostedSocket, error) {
+func (n *network) open(ctx context.Context, name string, localAddress, remoteAddress net.Addr, mayShare bool) (net.HostedSocket, error) {
 	freezeIfExited()
 	kind := strings.TrimRight(name, "46")
 	if !slices.Contains([]string{"tcp", "udp", "unix"}, kind) {
@@ -89,17 +89,13 @@ func (n *network) open(ctx context.Context, name string, localAddress, remoteAdd
 	if isDialing && kind != "udp" {
 		return n.dial(ctx, n.source(local, remote), remote)
 	}
-	if n.bound[local.port()] != nil {
-		return nil, os.NewSyscallError("bind", syscall.EADDRINUSE)
-	}
 	var opened net.HostedSocket = &listener{socket: socket{local: local}}
 	if isDialing {
 		opened = &datagramSocket{socket: socket{local: n.source(local, remote), remote: remote.reached()}, peer: n.nodeAt(remote)}
 	} else if kind == "udp" {
 		opened = &datagramSocket{socket: socket{local: local}}
 	}
-	n.bound[local.port()] = opened
-	return opened, nil
+	return opened, n.bound.bind(local, binding{opened, local.IP.Addr(), strings.TrimPrefix(name, kind), mayShare})
 }
 
 func (n *network) receive(from string, body json.RawMessage) {
@@ -169,7 +165,7 @@ func (s *socket) waitUntil(deadline *time.Time, isReady func() bool) error {
 		switch {
 		case s.isClosed:
 			return net.ErrClosed
-		case !deadline.IsZero() && !time.Now().Before(*deadline):
+		case !deadline.IsZero() && time.Until(*deadline) <= 0:
 			return os.ErrDeadlineExceeded
 		case isReady():
 			return nil
@@ -184,13 +180,6 @@ func (s *socket) Close() error {
 	s.isClosed = true
 	s.raise()
 	return nil
-}
-
-func (s *socket) unbind() error {
-	if !s.isClosed {
-		delete(process.network.bound, s.local.port())
-	}
-	return s.Close()
 }
 
 func (*socket) Accept() (net.HostedSocket, error)        { return nil, syscall.EINVAL }
@@ -221,5 +210,6 @@ func (l *listener) Close() error {
 		waiting.resetsOnClose = true
 		_ = waiting.Close()
 	}
-	return l.unbind()
+	process.network.bound.unbind(l.local, l)
+	return l.socket.Close()
 }

@@ -86,7 +86,7 @@ func (b *programBuild) build(adapter, executable string) (err error) {
 	}
 	defer os.RemoveAll(b.scratch)
 	if b.texts, err = b.tools.editedFiles(slices.Concat(edits, programEdits)); err == nil {
-		err = b.tools.addPrologues(b.texts)
+		err = errors.Join(b.tools.addPrologues(b.texts), b.tools.addCallNames(b.texts))
 	}
 	if err != nil {
 		return fmt.Errorf("Cannot simulate sockets, because %w. Set GOTOOLCHAIN=%s.0, or update paxcheck.", err, testedVersions[0])
@@ -163,11 +163,11 @@ func (b *programBuild) addLayer() error {
 			if err != nil || filepath.Ext(path) != ".go" {
 				return err
 			}
-			packageName := filepath.Base(filepath.Dir(path))
-			if filepath.Dir(path) == layer {
-				packageName = "paxcheck"
+			importPath, isStandard := strings.CutPrefix(filepath.Dir(path), filepath.Join(layer, "std")+"/")
+			if !isStandard {
+				importPath = "paxcheck"
 			}
-			return b.add(path, filepath.Join(library, packageName, entry.Name()), packageName)
+			return b.add(path, filepath.Join(library, importPath, entry.Name()), filepath.Base(importPath))
 		}))
 }
 

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -17,17 +19,11 @@ func refuse(advice string) string {
 }
 
 const (
-	inspects = "if IsHosted() { $1 = Hosted.PathToInspect($1) }"
-	changes  = "if IsHosted() { $1 = Hosted.PathToChange($1) }"
-	removes  = "if IsHosted() { $1 = Hosted.PathToRemove($1) }"
-
 	ignoredIfSimulated = "if fd.IsSimulated { return nil }"
 	refusedIfSimulated = `if fd.IsSimulated { syscall.HostedLimit("uses a socket's descriptor or control messages, ` +
 		`which the host does not simulate. Use the connection's Read and Write.") }`
 
 	noSubprocess = "starts another program, which the host cannot control. Let each node be one process, and start it in the adapter."
-	noLink       = "makes a symbolic link, through which it could change your files. Write a plain file instead."
-	noRawSocket  = "opens a socket without package net, and the host opens no real one. Use net.Dial and net.Listen."
 )
 
 var prologues = []prologue{
@@ -37,49 +33,30 @@ var prologues = []prologue{
 	// A loop that sleeps for nanoseconds would need ages to reach a timeout.
 	{"runtime", "timeSleep", "if IsHosted() && $1 > 0 && $1 < 1e6 { $1 += 1e6 }"},
 	{"runtime", "GOMAXPROCS", "if IsHosted() { return 1 }"},
-	{"os/signal", "Notify", "if syscall.IsHosted() { return }"},
+	{"time", "Now", "if isLeading() { return readHosted() }"},
+	{"time", "Until", "if isLeading() { return untilHosted($1) }"},
+	{"os/signal", "enableSignal", "if isHosted() { return }"},
+	{"os/signal", "disableSignal", "if isHosted() { return }"},
 	{"crypto/internal/sysrand", "Read", "if runtime.IsHosted() { for i := range $1 { $1[i] = byte(runtime.SeededNumber()) }; return }"},
 	{"crypto/tls", "(c *Conn) handshakeContext", `net.HostedLimit("uses TLS, which the host does not simulate. Turn it off for the test.")`},
 
 	{"os", "Exit", "if syscall.IsHosted() { syscall.Hosted.Exit($1) }"},
-	{"os", "Getpid", "if syscall.IsHosted() { return syscall.Hosted.ProcessID }"},
 	{"os", "(f *File) read", "if f.pfd.Sysfd == 0 && syscall.IsHosted() { return syscall.Hosted.ReadInput($1) }"},
 	{"os", "(f *File) write", "if (f.pfd.Sysfd == 1 || f.pfd.Sysfd == 2) && syscall.IsHosted() { syscall.Hosted.Print($1); return syscall.Write(2, $1) }"},
 	{"os", "(file *file) close", "if file != nil && uint(file.pfd.Sysfd) <= 2 { return nil }"},
 	{"os", "openFileNolog", `switch $1 { case "/dev/stdin": return Stdin, nil; case "/dev/stdout", "/dev/stderr": return Stderr, nil }`},
-	// A crash keeps every write anyway, and an open file may be the user's.
+	{"os", "(f *File) readdir", "if runtime.IsProgram() { return f.readdirHosted($1, $2) }"},
+	{"os", "(f *File) seek", "f.unlisted = nil"},
+	// A crash keeps every write anyway.
 	{"os", "(f *File) Sync", `return f.checkValid("sync")`},
-	{"os", "(f *File) chmod", `return f.checkValid("chmod")`},
-	{"os", "(f *File) Chown", `return f.checkValid("chown")`},
 	{"os", "(f *File) readFrom", "if syscall.IsHosted() { return 0, false, nil }"},
 	{"os", "(f *File) writeTo", "if syscall.IsHosted() { return 0, false, nil }"},
 	{"os", "startProcess", fmt.Sprintf("if syscall.IsHosted() { syscall.HostedLimit(%q) }", noSubprocess)},
-	// These go on from a folder's descriptor, so the folder must be the node's own.
-	{"os", "removeAll", `if syscall.IsHosted() && $1 != "" && !endsWithDot($1) { $1 = syscall.Hosted.PathToRemove($1); ` +
-		"if _, err := Lstat($1); err != nil { return nil } }"},
-	{"os", "rootSymlink", fmt.Sprintf("syscall.HostedLimit(%q)", noLink)},
-	{"os", "openRootNolog", "if syscall.IsHosted() { $1 = syscall.Hosted.PathToChange($1) }"},
 
-	{"syscall", "Open", "if IsHosted() { $1, $2 = Hosted.PathToOpen($1, $2), $2&^O_SYNC }"},
 	{"syscall", "Read", "if $1 == HostedDescriptor { return Hosted.ReadSocket($2) }"},
-	{"syscall", "Stat", inspects},
-	{"syscall", "Lstat", inspects},
-	{"syscall", "Readlink", inspects},
-	{"syscall", "Mkdir", changes},
-	{"syscall", "Rmdir", removes},
-	{"syscall", "Unlink", removes},
-	{"syscall", "Truncate", changes},
-	{"syscall", "Chmod", changes},
-	{"syscall", "Chown", changes},
-	{"syscall", "Lchown", changes},
-	{"syscall", "UtimesNano", changes},
-	{"syscall", "Rename", "if IsHosted() { $1, $2 = Hosted.PathToRemove($1), Hosted.PathToChange($2) }"},
-	{"syscall", "Link", "if IsHosted() { $1, $2 = Hosted.PathToChange($1), Hosted.PathToChange($2) }"},
-	{"syscall", "Symlink", refuse(noLink)},
 	{"syscall", "forkExec", refuse(noSubprocess)},
-	{"syscall", "Exec", refuse(noSubprocess)},
-	{"syscall", "Socket", refuse(noRawSocket) + "; return -1, EPERM"},
-	{"syscall", "Socketpair", refuse(noRawSocket)},
+	{"syscall", "Exec", refuse(noSubprocess) + "; if Hosted.Replace != nil { return Hosted.Replace($3) }"},
+	{"syscall", "Getpid", "if isIntercepted() { return Hosted.ProcessID }"},
 
 	{"internal/poll", "(fd *FD) SetsockoptInt", ignoredIfSimulated},
 	{"internal/poll", "(fd *FD) RawControl", ignoredIfSimulated},
@@ -87,7 +64,7 @@ var prologues = []prologue{
 	{"internal/poll", "(fd *FD) readLock", refusedIfSimulated},
 	{"internal/poll", "(fd *FD) writeLock", refusedIfSimulated},
 
-	{"net", "socket", `if Hosted.Open == nil { return nil, syscall.EPERM }; return openHosted($1, $2, $3, $4, $7, $8)`},
+	{"net", "socket", `if Hosted.Open == nil { return nil, syscall.EPERM }; return openHosted($1, $2, $3, $4, $7, $8, $9 != nil)`},
 	{"net", "(p *ipStackCapabilities) probe", "p.ipv4Enabled, p.ipv6Enabled, p.ipv4MappedIPv6Enabled = true, true, true; return"},
 	{"net", "(sd *sysDialer) dialMPTCP", "return sd.dialTCP($1, $2, $3)"},
 	{"net", "(sl *sysListener) listenMPTCP", "return sl.listenTCP($1, $2)"},
@@ -118,23 +95,58 @@ var prologues = []prologue{
 	{"net", "(c *UDPConn) writeToAddrPort", "return c.writeToHosted($1, $2)"},
 }
 
-func init() {
-	// golang.org/x/sys/unix opens its sockets here.
-	if build.Default.GOOS == "linux" && build.Default.GOARCH != "386" {
-		prologues = append(prologues, prologue{"syscall", "RawSyscall", "if $1 == SYS_SOCKET { " + refuse(noRawSocket) + " }"})
+// callPrologues edit the functions through which both syscall and golang.org/x/sys/unix reach the system.
+var callPrologues = map[string][]prologue{
+	"linux":  {intercept("Syscall", 3), intercept("Syscall6", 6), intercept("RawSyscall6", 6)},
+	"darwin": {intercept("syscall", 3), intercept("syscall6", 6), intercept("rawSyscall", 3), intercept("rawSyscall6", 6)},
+}
+
+func intercept(function string, argumentCount int) prologue {
+	var given, passed string
+	for index := range argumentCount {
+		given += fmt.Sprintf("$%d, ", index+2)
+		passed += fmt.Sprintf(", c.Argument(%d)", index)
 	}
+	perform := fmt.Sprintf("func(c *HostedCall) (uintptr, uintptr, Errno) { return %s(c.trap%s) }", function, passed)
+	return prologue{"syscall", function, fmt.Sprintf("if isIntercepted() { return intercept($1, [6]uintptr{%s}, %s) }", given, perform)}
+}
+
+var callNumber = regexp.MustCompile(`SYS_(\w+) += (\d+)`)
+
+// addCallNames takes the system calls of Linux from the toolchain's package unix, since package
+// syscall lacks the newer ones.
+func (t toolchain) addCallNames(texts map[string]string) error {
+	if build.Default.GOOS != "linux" {
+		return nil
+	}
+	table, err := os.ReadFile(filepath.Join(t.GOROOT, "src/cmd/vendor/golang.org/x/sys/unix", "zsysnum_linux_"+build.Default.GOARCH+".go"))
+	var names []string
+	for _, match := range callNumber.FindAllStringSubmatch(string(table), -1) {
+		number, _ := strconv.Atoi(match[2])
+		for len(names) <= number {
+			names = append(names, "")
+		}
+		names[number] = strings.ToLower(match[1])
+	}
+	texts[filepath.Join(t.GOROOT, "src/syscall/hosted_names.go")] = fmt.Sprintf("package syscall\nvar HostedCallNames = %#v\n", names)
+	return err
 }
 
 var programEdits = []edit{
 	{"runtime/proc.go", "fn := main_main", "fn := Hosted.Main"},
-	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime())"},
+	// Each start is a short process, which needs one processor and no frequent preemption.
+	{"runtime/proc.go", "procs = defaultGOMAXPROCS(numCPUStartup)", "procs, sched.customGOMAXPROCS = 1, true"},
+	{"runtime/proc.go", "usleep(delay)", "usleep(10 * 1000)"},
+	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
+	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; $0"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e) }; $0"},
 	// A server recovers from a handler's bug, which would then pass for a lost message.
 	{"net/http/server.go", "err != nil && err != ErrAbortHandler {", "$0 if _, isBug := err.(runtime.Error); isBug { runtime.Hosted.Panic(err) }"},
 	{"crypto/internal/sysrand/rand.go", "import (", `$0 "runtime"`},
-	{"os/signal/signal.go", "import (", `$0 "syscall"`},
+	{"os/signal/signal.go", "if watchSignalLoop != nil {", "if watchSignalLoop != nil && !isHosted() {"},
+	{"os/signal/signal.go", "\tsignalWaitUntilIdle()", "if !isHosted() { $0 }"},
+	{"os/file_unix.go", "type file struct {", "$0 unlisted *[]string"},
 	{"os/sys.go", "package os", `$0; import "syscall"`},
-	{"os/file.go", "syscall.Chdir(dir)", "syscall.HostedChdir(dir)"},
 	{"internal/poll/fd_unix.go", "type FD struct {", "$0 IsSimulated bool"},
 	{"internal/poll/fd_mutex.go", "package poll", `$0; import "syscall"`},
 	{"net/fd_posix.go", "type netFD struct {", "$0 hosted HostedSocket"},
@@ -145,7 +157,7 @@ func (t toolchain) addPrologues(texts map[string]string) error {
 	system := build.Default
 	system.GOROOT, system.CgoEnabled = t.GOROOT, false
 	packages := map[string]map[string]string{}
-	for _, p := range prologues {
+	for _, p := range slices.Concat(prologues, callPrologues[system.GOOS]) {
 		if packages[p.pkg] == nil {
 			sources, err := readPackage(system, filepath.Join(t.GOROOT, "src", p.pkg))
 			if err != nil {

@@ -26,7 +26,7 @@ type HostedSocket interface {
 
 // Hosted has the functions that package paxcheck supplies.
 var Hosted struct {
-	Open         func(ctx context.Context, network string, local, remote Addr) (HostedSocket, error)
+	Open         func(ctx context.Context, network string, local, remote Addr, mayShare bool) (HostedSocket, error)
 	LookUp       func(host string) IP
 	NoteSpelling func(address string)
 }
@@ -34,8 +34,9 @@ var Hosted struct {
 // HostedLimit serves the files that do not import package runtime.
 func HostedLimit(advice string) { runtime.Hosted.Limit(advice) }
 
-func openHosted(ctx context.Context, network string, family, kind int, local, remote sockaddr) (*netFD, error) {
-	socket, err := Hosted.Open(ctx, network, local, remote)
+// openHosted does not run a Control function, and assumes that it would set SO_REUSEPORT.
+func openHosted(ctx context.Context, network string, family, kind int, local, remote sockaddr, hasControl bool) (*netFD, error) {
+	socket, err := Hosted.Open(ctx, network, local, remote, hasControl)
 	if err != nil {
 		if err == ctx.Err() {
 			err = mapErr(err)

@@ -16,14 +16,38 @@ var Hosted struct {
 }
 
 var hosted struct {
+	hasProgram    bool
 	mayInitialize bool
 	stepStart     atomic.Int64
 	printed       [1 << 16]byte // by print and println, which must not allocate
 	printedCount  int
 }
 
-// IsHosted reports whether the caller is the program, and not the host.
+// IsHosted reports whether the caller is in the node's bubble.
 func IsHosted() bool { return getg().bubble != nil }
+
+// StartProgram makes IsProgram true.
+func StartProgram() { hosted.hasProgram = true }
+
+// IsProgram reports whether the layer stands between the caller and the system. It also does so for
+// a finalizer, which runs outside the bubble, but not within a system call that it has let through.
+//
+//go:nosplit
+func IsProgram() bool { return hosted.hasProgram && !getg().isLayer && getg().syscallsp == 0 }
+
+// AsLayer runs a task that sees the real files and the bubble's own clock, as the host always does.
+func AsLayer(task func()) {
+	wasLayer := getg().isLayer
+	getg().isLayer = true
+	task()
+	getg().isLayer = wasLayer
+}
+
+//go:nosplit
+func StackBounds() (low, high uintptr) { return getg().stack.lo, getg().stack.hi }
+
+// TextAt copies a string that ends with a zero byte.
+func TextAt(start unsafe.Pointer) string { return gostring((*byte)(start)) }
 
 // isPostponed holds back the program's packages, whose channels and timers belong in the bubble.
 func isPostponed(task *initTask) bool {
