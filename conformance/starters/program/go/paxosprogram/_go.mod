@@ -1,3 +1,3 @@
 module paxosprogram
 
-go 1.25
+go 1.26

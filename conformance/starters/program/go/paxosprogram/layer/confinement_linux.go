@@ -4,7 +4,6 @@ package paxcheck
 
 import (
 	"errors"
-	"internal/syscall/unix"
 	"os"
 	"runtime"
 	"slices"
@@ -89,7 +88,7 @@ func restrictFiles(folder string, version int) error {
 }
 
 func allow(rules uintptr, path string, rights uint64) error {
-	descriptor, err := syscall.Open(path, unix.O_PATH, 0)
+	descriptor, err := syscall.Open(path, syscall.O_RDONLY, 0)
 	if err != nil {
 		return err
 	}

@@ -1,3 +1,5 @@
+//go:build linux || darwin
+
 // This file adds the verb "program", which builds a program with its adapter and runs it:
 //
 //	go run ./repeatable program [-adapter adapter.go] [-o node] FOLDER
@@ -8,6 +10,7 @@
 package main
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -16,27 +19,32 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/version"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
+
+const oldestVersion = "go1.26"
 
 func init() { verbs["program"] = runProgram }
 
 // programBuild collects the overlay for one program.
 type programBuild struct {
-	tools       toolchain
-	home        string // the folder with host.go and layer
-	folder      string // the program's
-	scratch     string
-	texts       map[string]string // of the overlay's files, by path
-	environment []string
+	tools        toolchain
+	home         string // the folder with host.go and layer
+	folder       string // the program's
+	scratch      string
+	interruption context.Context
+	texts        map[string]string // of the overlay's files, by path
+	environment  []string
 }
 
 func runProgram(arguments []string) error {
@@ -46,12 +54,12 @@ func runProgram(arguments []string) error {
 	if _ = flags.Parse(arguments); flags.NArg() != 1 {
 		return errors.New("Give the folder of your program's package, as in: go run ./repeatable program ../server")
 	}
-	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
-		return fmt.Errorf("Programs with sockets can be tested on Linux and macOS, but this is %s. On Windows, use WSL.", runtime.GOOS)
-	}
 	tools, cache, err := findToolchain()
 	if err != nil {
 		return err
+	}
+	if release, _, _ := strings.Cut(tools.GOVERSION, " "); version.IsValid(release) && version.Compare(release, oldestVersion) < 0 {
+		return fmt.Errorf("Testing a program needs %s or later, but this is %s. Install a newer Go, or set GOTOOLCHAIN=%[1]s.0.", oldestVersion, release)
 	}
 	b := &programBuild{tools: tools}
 	if b.home, err = realPath("."); err != nil {
@@ -66,7 +74,11 @@ func runProgram(arguments []string) error {
 			return err
 		}
 	}
-	if err := b.build(*adapter, executable); err != nil || *output != "" {
+	err = withScratch(filepath.Join(filepath.Dir(cache), "builds"), func(interruption context.Context, scratch string) error {
+		b.interruption, b.scratch = interruption, scratch
+		return b.build(*adapter, executable)
+	})
+	if err != nil || *output != "" {
 		return err
 	}
 	return syscall.Exec(executable, []string{executable}, os.Environ())
@@ -81,10 +93,6 @@ func realPath(path string) (string, error) {
 }
 
 func (b *programBuild) build(adapter, executable string) (err error) {
-	if b.scratch, err = os.MkdirTemp("", "paxcheck-go-"); err != nil {
-		return err
-	}
-	defer os.RemoveAll(b.scratch)
 	if b.texts, err = b.tools.editedFiles(slices.Concat(edits, programEdits)); err == nil {
 		err = errors.Join(b.tools.addPrologues(b.texts), b.tools.addCallNames(b.texts))
 	}
@@ -118,10 +126,11 @@ func (b *programBuild) build(adapter, executable string) (err error) {
 }
 
 func (b *programBuild) goCommand(arguments ...string) *exec.Cmd {
-	command := exec.Command(filepath.Join(b.tools.GOROOT, "bin", "go"), arguments...)
+	command := exec.CommandContext(b.interruption, filepath.Join(b.tools.GOROOT, "bin", "go"), arguments...)
+	command.Cancel = func() error { return killWithCompilers(command.Process) }
 	command.Dir = b.folder
 	command.Env = slices.Concat(os.Environ(), b.environment,
-		[]string{"PWD=" + b.folder, "GOROOT=" + b.tools.GOROOT, "GOTOOLCHAIN=local", "CGO_ENABLED=0"})
+		[]string{"PWD=" + b.folder, "GOROOT=" + b.tools.GOROOT, "GOTMPDIR=" + b.scratch, "GOTOOLCHAIN=local", "CGO_ENABLED=0"})
 	return command
 }
 
@@ -293,7 +302,10 @@ func (b *programBuild) writeOverlay() (string, error) {
 	copies := map[string]string{}
 	for path, text := range b.texts {
 		copies[path] = b.copyOf(path)
-		if err := os.WriteFile(copies[path], []byte(text), 0o644); err != nil {
+		// Early releases of Go 1.26 find a new standard package only if its files are old enough for
+		// Go's index, which tells their versions apart by that time.
+		past := time.Unix(int64(crc32.ChecksumIEEE([]byte(text))>>2), 0)
+		if err := errors.Join(os.WriteFile(copies[path], []byte(text), 0o644), os.Chtimes(copies[path], past, past)); err != nil {
 			return "", err
 		}
 	}

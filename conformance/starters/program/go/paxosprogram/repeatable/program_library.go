@@ -1,3 +1,5 @@
+//go:build linux || darwin
+
 package main
 
 import (
@@ -49,8 +51,8 @@ var prologues = []prologue{
 	{"os", "(f *File) seek", "f.unlisted = nil"},
 	// A crash keeps every write anyway.
 	{"os", "(f *File) Sync", `return f.checkValid("sync")`},
-	{"os", "(f *File) readFrom", "if syscall.IsHosted() { return 0, false, nil }"},
-	{"os", "(f *File) writeTo", "if syscall.IsHosted() { return 0, false, nil }"},
+	{"os", "(f *File) readFrom", "return 0, false, nil"},
+	{"os", "(f *File) writeTo", "return 0, false, nil"},
 	{"os", "startProcess", fmt.Sprintf("if syscall.IsHosted() { syscall.HostedLimit(%q) }", noSubprocess)},
 
 	{"syscall", "Read", "if $1 == HostedDescriptor { return Hosted.ReadSocket($2) }"},
