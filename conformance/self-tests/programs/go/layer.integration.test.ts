@@ -2,7 +2,15 @@
 
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -247,11 +255,57 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(existsSync(join(n1.folder, '../escaped'))).toBe(false);
     });
 
-    test('is warned of state from a real run', async () => {
+    const applyTo = (path: string, actions: string): string[] =>
+      actions.split(' ').map((action) => `${action} ${path}`);
+
+    test.each([
+      'read write',
+      'read remove',
+      'chmod read write',
+      'append read',
+      'open',
+      'open-or-create',
+    ])('is warned of state from a real run: %s', async (actions) => {
       const { n1 } = await Network.start(probe);
-      await expect(n1.type('read config.txt', 'write config.txt')).rejects.toThrow(
-        /^limit: n1 reads and changes .*config.txt/,
+      await expect(n1.type(...applyTo('config.txt', actions))).rejects.toThrow(
+        /^limit: n1 reads and changes .*config.txt.* node.Copy\("config.txt"\)/,
       );
+    });
+
+    test('is not warned of a file that it overwrites unread, or that is empty', async () => {
+      writeFileSync(join(project.folder, 'lock'), '');
+      const { n1 } = await Network.start(probe);
+      const actions = [...applyTo('config.txt', 'create open'), 'open lock'];
+      expect(await n1.type(...actions)).toEqual(['ok', 'ok', 'ok']);
+    });
+
+    test('may change what its adapter copies, and keeps that after a restart', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type(...applyTo('copied.txt', 'read open write'));
+      await n1.restart();
+      await n1.type('read copied.txt');
+      expect(n1.lines).toEqual(['from the user', 'ok', 'ok', 'from the node']);
+    });
+
+    test("finds a file in its package's folder, or else in the project's", async () => {
+      const nested = join(project.folder, 'nested');
+      cpSync(join(import.meta.dirname, 'subjects/probe'), nested, { recursive: true });
+      for (const name of ['go.mod', 'copied.txt']) rmSync(join(nested, name));
+      writeFileSync(join(nested, 'config.txt'), 'from the package');
+      const { n1 } = await Network.start(project.build('probe.go', 'nested'));
+      const paths = ['config.txt', '../config.txt', join(project.folder, 'config.txt'), 'go.mod'];
+      await n1.type(...paths.map((path) => `read ${path}`));
+      expect(n1.lines.slice(0, 4)).toEqual([
+        'from the package',
+        'from the user',
+        'from the user',
+        'module probe',
+      ]);
+    });
+
+    test('locks a folder of the project without blocking other nodes', async () => {
+      const { n1, n2 } = await Network.start(probe);
+      for (const node of [n1, n2]) expect(await node.type('lock paxosprogram')).toEqual(['ok']);
     });
 
     test('loses its buffers in a crash', async () => {
@@ -269,6 +323,33 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       await n1.restart();
       await n1.type('count');
       expect(n1.lines).toEqual(['1', '2', '1']);
+    });
+
+    test('has an id above all real ones, which ends with a crash', async () => {
+      const { n1 } = await Network.start(probe);
+      const [id] = await n1.type('id');
+      expect(Number(id)).toBeGreaterThan(2 ** 22);
+      expect(await n1.type(`exists ${id}`)).toEqual(['true']);
+      await n1.restart();
+      expect(await n1.type(`exists ${id}`)).toEqual(['false']);
+    });
+
+    test('reads a later time on each occasion, also after a restart', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type('now', 'now');
+      await n1.restart();
+      await n1.type('now');
+      const [first, second, third] = n1.lines.map(Number);
+      expect(second).toBeGreaterThan(first!);
+      expect(third).toBeGreaterThan(second!);
+    });
+
+    test('asks for the same tick however often it reads the clock', async () => {
+      const { n1, n2 } = await Network.start(probe);
+      await n1.type('await-second 0');
+      await n2.type('await-second 5000');
+      expect(n1.timers.get('clock:tick')).toBeGreaterThanOrEqual(1000);
+      expect(n2.timers).toEqual(n1.timers);
     });
 
     test('draws random numbers from the seed', async () => {
@@ -326,6 +407,7 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       ['tls', 'uses TLS'],
       ['raw-socket', 'opens a socket without package net'],
       ['symlink config.txt', 'makes a symbolic link'],
+      ['udp-twice', 'binds two addresses to the UDP port 8500'],
       ['spin', 'runs for over a second without blocking'],
     ])('stops at a limit of the host, with its line: %s', async (line, advice) => {
       const { n1 } = await connectToEcho();

@@ -7,6 +7,9 @@ import { NODES, Probe } from '../../hosts/probe.js';
 
 const MAX_ANSWER_BYTES = 2 ** 20;
 
+/** An executable, or the words of a command. */
+export type Command = string | readonly string[];
+
 export interface Envelope {
   readonly from: string;
   readonly to: string;
@@ -27,9 +30,9 @@ export class ProgramNode {
   constructor(
     private readonly network: Network,
     private readonly name: string,
-    executable: string,
+    command: Command,
   ) {
-    this.probe = new Probe(`exec '${executable}'`, temporaryFolder());
+    this.probe = new Probe(`exec '${[command].flat().join("' '")}'`, temporaryFolder());
     onTestFinished(() => this.probe.stop());
   }
 
@@ -77,13 +80,13 @@ export class Network {
   nowMs = 0;
   private readonly inFlight: Envelope[] = [];
 
-  private constructor(executable: string) {
-    this.n1 = new ProgramNode(this, 'n1', executable);
-    this.n2 = new ProgramNode(this, 'n2', executable);
+  private constructor(command: Command) {
+    this.n1 = new ProgramNode(this, 'n1', command);
+    this.n2 = new ProgramNode(this, 'n2', command);
   }
 
-  static async start(executable: string, seed = 1): Promise<Network> {
-    const network = new Network(executable);
+  static async start(command: Command, seed = 1): Promise<Network> {
+    const network = new Network(command);
     await Promise.all([network.n1.start(seed), network.n2.start(seed)]);
     return network;
   }

@@ -11,6 +11,10 @@ import (
 func paxcheckMain() {
 	requests := 0
 	paxcheck.ServeProgram(paxcheck.Program{
+		Args: func(node *paxcheck.Process) []string {
+			node.Copy("copied.txt")
+			return nil
+		},
 		OnRequest: func(node *paxcheck.Process, request string) {
 			if request == "never-return" {
 				select {}

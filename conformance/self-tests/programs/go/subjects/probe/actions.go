@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -115,11 +116,19 @@ var fileActions = map[string]func(string) any{
 		}
 		return strings.TrimSpace(string(content))
 	},
-	"write":      func(path string) any { return outcome(os.WriteFile(path, []byte("from the node"), 0o644)) },
-	"truncate":   func(path string) any { return outcome(os.Truncate(path, 0)) },
-	"rename":     func(path string) any { return outcome(os.Rename(path, path+".old")) },
-	"remove":     func(path string) any { return outcome(os.Remove(path)) },
-	"remove-all": func(path string) any { return outcome(os.RemoveAll(path)) },
+	"write":          func(path string) any { return outcome(os.WriteFile(path, []byte("from the node"), 0o644)) },
+	"truncate":       func(path string) any { return outcome(os.Truncate(path, 0)) },
+	"rename":         func(path string) any { return outcome(os.Rename(path, path+".old")) },
+	"remove":         func(path string) any { return outcome(os.Remove(path)) },
+	"remove-all":     func(path string) any { return outcome(os.RemoveAll(path)) },
+	"append":         func(path string) any { return open(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE) },
+	"open":           func(path string) any { return open(path, os.O_RDWR) },
+	"open-or-create": func(path string) any { return open(path, os.O_RDWR|os.O_CREATE) },
+	"create":         func(path string) any { return open(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC) },
+	"chmod":          func(path string) any { return outcome(os.Chmod(path, 0o600)) },
+	"lock": func(path string) any {
+		return outcome(syscall.Flock(must(syscall.Open(path, os.O_RDONLY, 0)), syscall.LOCK_EX|syscall.LOCK_NB))
+	},
 	"write-buffered": func(path string) any {
 		writer := bufio.NewWriter(must(os.Create(path)))
 		defer writer.Flush()
@@ -130,7 +139,23 @@ var fileActions = map[string]func(string) any{
 	},
 }
 
+func open(path string, flags int) any {
+	_, err := os.OpenFile(path, flags, 0o644)
+	return outcome(err)
+}
+
 var processActions = map[string]func(string) any{
+	"now": func(string) any { return time.Now().UnixMicro() },
+	"await-second": func(readings string) any {
+		deadline := time.Now().Add(time.Second)
+		for range must(strconv.Atoi(readings)) {
+			time.Now()
+		}
+		time.Sleep(time.Until(deadline))
+		return nil
+	},
+	"id":     func(string) any { return os.Getpid() },
+	"exists": func(id string) any { return syscall.Kill(must(strconv.Atoi(id)), 0) == nil },
 	"count": func(string) any {
 		count++
 		return count
@@ -177,6 +202,10 @@ var refusedActions = map[string]func(string) any{
 	"tls":        func(string) any { return tls.Client(connection, &tls.Config{ServerName: "n2"}).Handshake() },
 	"raw-socket": func(string) any { return must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)) },
 	"symlink":    func(path string) any { return os.Symlink(path, "link") },
+	"udp-twice": func(string) any {
+		must(net.ListenPacket("udp", "127.0.0.1:8500"))
+		return must(net.ListenPacket("udp", "127.0.0.2:8500"))
+	},
 	"spin": func(string) any {
 		for count >= 0 {
 			count %= 2

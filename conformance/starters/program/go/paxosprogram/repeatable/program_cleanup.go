@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -17,7 +18,8 @@ import (
 // withScratch gives a build a folder within builds, and removes it even if the build is interrupted.
 // What a killed build has left is removed by the next one that runs alone.
 func withScratch(builds string, build func(interruption context.Context, scratch string) error) error {
-	interruption, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
+	signals := slices.DeleteFunc([]os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored) // as by nohup
+	interruption, stop := signal.NotifyContext(context.Background(), signals...)
 	defer stop()
 	go stopWithParent(interruption, stop)
 	if err := os.MkdirAll(builds, 0o755); err != nil {
