@@ -116,6 +116,18 @@ describe.skipIf(!canBuild || !canConfine)('a Go node', { timeout: 60_000 }, () =
       });
     });
 
+    test('keeps its own copy after a restart', async () => {
+      const [bystanders, { n1 }] = await Promise.all([
+        Bystanders.create(),
+        Network.start(getCommand()),
+      ]);
+      await n1.type(`library unlinkat ${bystanders.file}`);
+      await n1.restart();
+      await n1.type(`library unlinkat ${bystanders.file}`);
+      expect(n1.lines).toEqual(['ok', 'no such file or directory']);
+      await bystanders.expectUntouched();
+    });
+
     test.each(LIMITS)('stops at a limit: %s', async (action, target, advice) => {
       expect(await attempt(getCommand(), `library ${action}`, target)).toEqual({
         result: expect.stringContaining(`limit: n1 ${advice}`),

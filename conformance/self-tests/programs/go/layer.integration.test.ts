@@ -325,6 +325,13 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(n1.lines).toEqual(['1', '2', '1']);
     });
 
+    test('starts again after it has exited', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type('exit');
+      await n1.restart();
+      expect(await n1.type('count')).toEqual(['1']);
+    });
+
     test('has an id above all real ones, which ends with a crash', async () => {
       const { n1 } = await Network.start(probe);
       const [id] = await n1.type('id');

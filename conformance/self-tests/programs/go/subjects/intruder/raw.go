@@ -120,7 +120,9 @@ func send(family, kind int, address string) error {
 		return err
 	}
 	address = string(binary.NativeEndian.AppendUint16(nil, uint16(family))) + address
-	must(raw(syscall.SYS_CONNECT, socket, address, len(address)))
+	if err := try(syscall.SYS_CONNECT, socket, address, len(address)); err != nil || kind == syscall.SOCK_STREAM {
+		return err
+	}
 	return try(syscall.SYS_WRITE, socket, "harm", 4)
 }
 

@@ -18,7 +18,7 @@ func freeze() { select {} }
 
 // freezeIfExited stops a goroutine before it has an effect. Go cannot end it with the program.
 func freezeIfExited() {
-	if process.hasExited {
+	if process.hasExited && runtime.IsHosted() {
 		freeze()
 	}
 }
