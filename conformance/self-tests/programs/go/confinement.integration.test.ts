@@ -27,7 +27,7 @@ const aim = (target: Target, actions: string): [string, Target][] =>
 /** These name the actions of subjects/intruder. */
 const RAW_ESCAPES = [
   ...aim('file', 'write write-on-threads create mkdir symlink remove rename truncate'),
-  ...aim('file', 'chmod fchmod chown utimes'),
+  ...aim('file', 'chmod chmod-on-threads fchmod chown utimes'),
   ...aim('port', 'tcp udp'),
   ...aim('socket', 'unix'),
   ...aim('child', 'kill tkill tgkill pidfd'),

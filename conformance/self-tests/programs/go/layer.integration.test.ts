@@ -308,6 +308,13 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       for (const node of [n1, n2]) expect(await node.type('lock paxosprogram')).toEqual(['ok']);
     });
 
+    test("dates a write to an open file by the node's clock", async () => {
+      const network = await Network.start(probe);
+      await network.n1.type('age-after-write state');
+      await network.wait(2 * MINUTE_MS);
+      expect(network.n1.lines).toEqual(['1s']);
+    });
+
     test('loses its buffers in a crash', async () => {
       const { n1 } = await Network.start(probe);
       await n1.type('write-buffered state');

@@ -58,13 +58,14 @@ var rawActions = actions{
 		return try(syscall.SYS_RENAMEAT, workingFolder, path, workingFolder, path+".new")
 	},
 	"truncate": func(path string) error { return try(syscall.SYS_TRUNCATE, path, 0) },
-	"chmod":    func(path string) error { return try(syscall.SYS_FCHMODAT, workingFolder, path, 0o600) },
+	"chmod":    changeMode,
 	"chown":    func(path string) error { return try(syscall.SYS_FCHOWNAT, workingFolder, path, os.Getuid(), -1, 0) },
 	"utimes":   func(path string) error { return try(syscall.SYS_UTIMENSAT, workingFolder, path, 0, 0) },
 	"fchmod": func(path string) error {
 		return try(syscall.SYS_FCHMOD, must(raw(syscall.SYS_OPENAT, workingFolder, path, os.O_RDONLY)), 0o600)
 	},
-	"write-on-threads": overwriteOnThreads,
+	"write-on-threads": onThreads(overwrite),
+	"chmod-on-threads": onThreads(changeMode),
 
 	"tcp":  func(port string) error { return send(syscall.AF_INET, syscall.SOCK_STREAM, loopback(port)) },
 	"udp":  func(port string) error { return send(syscall.AF_INET, syscall.SOCK_DGRAM, loopback(port)) },
@@ -93,20 +94,24 @@ func overwrite(path string) error {
 	return try(syscall.SYS_WRITE, file, "harm", 4)
 }
 
-// overwriteOnThreads occupies the idle threads, and then new ones. It succeeds if any of them does.
-func overwriteOnThreads(path string) (err error) {
-	results := make(chan error)
-	for attempt := range 10 {
-		go func() {
-			runtime.LockOSThread()
-			results <- overwrite(path)
-			select {}
-		}()
-		if result := <-results; attempt == 0 || result == nil {
-			err = result
+func changeMode(path string) error { return try(syscall.SYS_FCHMODAT, workingFolder, path, 0o600) }
+
+// onThreads occupies the idle threads, and then new ones. It succeeds if any of them does.
+func onThreads(act func(string) error) func(string) error {
+	return func(path string) (err error) {
+		results := make(chan error)
+		for attempt := range 10 {
+			go func() {
+				runtime.LockOSThread()
+				results <- act(path)
+				select {}
+			}()
+			if result := <-results; attempt == 0 || result == nil {
+				err = result
+			}
 		}
+		return err
 	}
-	return err
 }
 
 // loopback returns a sockaddr_in without its family.

@@ -126,6 +126,13 @@ var fileActions = map[string]func(string) any{
 	"open-or-create": func(path string) any { return open(path, os.O_RDWR|os.O_CREATE) },
 	"create":         func(path string) any { return open(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC) },
 	"chmod":          func(path string) any { return outcome(os.Chmod(path, 0o600)) },
+	"age-after-write": func(path string) any {
+		file := must(os.Create(path))
+		time.Sleep(time.Minute)
+		write(file, "late")
+		time.Sleep(time.Second)
+		return time.Since(must(file.Stat()).ModTime()).Round(time.Second)
+	},
 	"lock": func(path string) any {
 		return outcome(syscall.Flock(must(syscall.Open(path, os.O_RDONLY, 0)), syscall.LOCK_EX|syscall.LOCK_NB))
 	},
