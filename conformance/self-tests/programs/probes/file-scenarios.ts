@@ -140,6 +140,7 @@ export const FILES: Steps = {
     'newest empty -> a',
     'sleep 30',
     'append empty/b y',
+    'age empty/b -> 0',
     ...RESTART,
     'newest empty -> b',
     'backdate empty/b',
