@@ -6,6 +6,7 @@ import contextlib
 import importlib
 import re
 from typing import Any
+from urllib.parse import quote, unquote
 
 from .files import Function, mapping
 from .guards import check_change
@@ -25,13 +26,20 @@ def _for_database(path: str) -> str:
         name, mark, query = path.removeprefix("file:").partition("?")
         if "mode=memory" in query:
             return path
-        return f"file:{_for_database(name)}{mark}{query}"
-    return path if path in ("", ":memory:") else overlay.for_writing(path, reads=True)
+        return f"file:{quote(_for_database(unquote(name)), safe='/:')}{mark}{query}"
+    if path in ("", ":memory:"):
+        return path
+    try:
+        return overlay.for_writing(path, reads=True)
+    except OSError:  # the database then fails with an error of its own
+        return overlay.own_path(path)
 
 
 def _check_statement(statement: str) -> None:
     if other := _OTHER_DATABASE.match(statement):
         check_change(other[2])
+        with contextlib.suppress(OSError):
+            overlay.copy_parent(other[2])
 
 
 def _connecting(connect: Function) -> Function:

@@ -14,6 +14,7 @@ from .confinement import CHECKED_PATH
 # The real clock is past this time, and no virtual one gets there.
 _REAL_SECONDS = 1_500_000_000
 _OLD_FILE_SECONDS = EPOCH_SECONDS - 86_400
+_NO_DESCRIPTOR = -1
 
 # The descriptor of each file that may have been written since it was last stamped.
 _written: dict[str, int] = {}
@@ -22,6 +23,12 @@ _written: dict[str, int] = {}
 def note_opened(own_path: str, descriptor: int) -> None:
     _written.pop(own_path, None)
     _written[own_path] = descriptor
+
+
+def note_entry(own_path: str) -> None:
+    """To create or remove a file also changes its folder."""
+    for path in (os.path.dirname(own_path), own_path):
+        _written.setdefault(path, _NO_DESCRIPTOR)
 
 
 def note_renamed(source: str, target: str) -> None:

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import _thread
+import errno
 import os
 import signal
 from functools import partial
 from typing import Any
 
+from .chance import is_simulated_process
 from .patching import Replacements, do_nothing
 from .scheduler import scheduler
 from .scripts import Script, exit_at_once
 from .sockets import by_descriptor
+from .streams import os_error
 
 _IGNORED_BY_DEFAULT = (
     *(signal.SIGCHLD, signal.SIGCONT, signal.SIGURG, signal.SIGWINCH),
@@ -51,9 +54,12 @@ def _raise(number: int = signal.SIGINT) -> None:
 
 
 def _kill(process_id: int, number: int) -> None:
-    if process_id != os.getpid():
+    if process_id == os.getpid():
+        _raise(number)
+    elif number == 0 and is_simulated_process(process_id):
+        raise os_error(errno.ESRCH)  # a pid file has outlived a crash
+    else:
         scheduler.stop_at_limit(f"a signal to another process, {process_id}")
-    _raise(number)
 
 
 def _pause() -> None:
