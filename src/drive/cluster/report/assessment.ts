@@ -1,0 +1,149 @@
+/** Weighs what a cluster test has found, and what it lacks for a pass. */
+
+import type { Verdict } from '../../../../model/rules/rules.js';
+import type { UnknownImpact } from '../../../check/diagnosis/impact-search.js';
+import { Terms } from '../../terms.js';
+import { type SuiteEvidence, impactsBehind, verdictRowFor } from '../../verdict.js';
+import {
+  type ClusterCoverage,
+  coverageOfRun,
+  missingEvidence,
+  replicaJumpsOf,
+} from '../coverage.js';
+import { adviseDecisionEvents, hidesProgress, lacksWholeLogDecisions } from '../event-advice.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { ASSERTION, isAssertion } from '../node-failure.js';
+import { describeUnreportedKinds } from '../required-kinds.js';
+import { missingRuns } from '../search/budget.js';
+import type { ReportedFailure } from '../search/failures.js';
+import { type ClusterFinding, buildFinding, worstFirst } from './finding.js';
+import { type Gap, MORE_TIME_ADVICE, TOO_EARLY, listGaps } from './gaps.js';
+import type { ClusterSuiteResults } from './suite-results.js';
+import { adviseUndeclaredRoles } from './undeclared-roles.js';
+
+export interface Assessment {
+  /** Worst first. */
+  readonly findings: readonly ClusterFinding[];
+  readonly reached: ClusterCoverage;
+  readonly evidence: SuiteEvidence;
+  readonly gaps: readonly Gap[];
+  readonly hasDecided: boolean;
+  /** True for a report from the midst of a search that has found nothing yet. */
+  readonly isTooEarly: boolean;
+  /** Why the runs that the clock has allowed are too few. */
+  readonly lackOfTime: string | null;
+  /** Why the runs have reached too little. */
+  readonly lackOfEvidence: string | null;
+  /** True if that is because the nodes never report a kind of event that they must. */
+  readonly lacksKinds: boolean;
+  /** True if nothing but these two keeps the test from a verdict. */
+  readonly onlyLacksRuns: boolean;
+  /** Advice, if the failing nodes seem to have roles that they do not declare. */
+  readonly undeclaredRoles: string | undefined;
+}
+
+export function assess(results: ClusterSuiteResults): Assessment {
+  const { harness, failures, replayed, requiredRuns = 0 } = results;
+  // A single run may lack outcomes because it really is stuck.
+  const isSearch = results.coverage.systematicResult !== null || requiredRuns > 0;
+  const ranked = failures
+    .filter(({ failureKind }) => failureKind !== 'stuck' || !isSearch || !hidesProgress(harness))
+    .filter(({ failureKind, run }) => failureKind !== 'error' || isAssertion(run.error!))
+    .map((failure) => ({ failure, finding: buildFinding(failure, harness) }))
+    .sort((a, b) => worstFirst(a.finding, b.finding));
+  const findings = ranked.map(({ finding }) => finding);
+  const reached =
+    replayed === undefined ? harness.reached : coverageOfReplay(harness, replayed.run);
+  const isCutShort = wasCutShort(results);
+  const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
+  const lackOfEvidence = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const omitsDecisions = replayed === undefined && lacksWholeLogDecisions(reached);
+  // What the runs have not reached yet says nothing about the nodes.
+  const isTooEarly = results.coverage.isUnderWay === true && findings.length === 0;
+  const gaps = [...listGaps(results, reached), ...(isTooEarly ? [TOO_EARLY] : [])];
+  const hasDecided = harness.statistics.hasDecided && !omitsDecisions;
+  const evidence: SuiteEvidence = {
+    impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
+    gaps: gaps.map(({ reason }) => reason),
+    // A safety violation shows that the nodes were really tested, even if no node decided a value.
+    tested:
+      hasDecided ||
+      (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
+      findings.some(
+        ({ rule, severity }) =>
+          rule !== ASSERTION && (severity === 'consensus' || severity === 'safety'),
+      ),
+    isOutOfTime: lackOfTime !== null,
+    hasTooFewRuns: lackOfEvidence !== null,
+  };
+  const [worst] = ranked;
+  return {
+    findings,
+    reached,
+    evidence,
+    gaps,
+    hasDecided,
+    isTooEarly,
+    lackOfTime,
+    lackOfEvidence,
+    lacksKinds:
+      lackOfEvidence !== null && lackOfEvidence === describeUnreportedKinds(reached.requiredKinds),
+    onlyLacksRuns: ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name),
+    undeclaredRoles:
+      worst === undefined || worst.finding.harm?.observed === true
+        ? undefined
+        : adviseUndeclaredRoles(harness, worst.failure),
+  };
+}
+
+/** Says why the runs are not enough for a pass, if they are not. */
+export function describeShortfall(
+  { harness, replayed }: ClusterSuiteResults,
+  { lackOfTime, hasDecided, lackOfEvidence, lacksKinds }: Assessment,
+): Gap | undefined {
+  if (lackOfTime !== null) return { reason: lackOfTime, remedy: MORE_TIME_ADVICE };
+  if (replayed === undefined && !hasDecided)
+    return {
+      reason: describeNoDecision(harness),
+      remedy: adviseDecisionEvents(harness.hosts.hello),
+    };
+  if (lackOfEvidence === null) return undefined;
+  return { reason: lackOfEvidence, ...(!lacksKinds && { remedy: adviseMoreRuns(harness) }) };
+}
+
+export const adviseMoreRuns = ({ hosts }: ClusterHarness): string =>
+  'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
+  `${new Terms(hosts.hello).noun} passes them to the node, sets its timers and reports its decisions.`;
+
+function coverageOfReplay(
+  { statistics }: ClusterHarness,
+  { cluster }: ClusterRun,
+): ClusterCoverage {
+  const { unjudgedChecks, hasAbandonedLoad } = statistics.reached;
+  return {
+    ...coverageOfRun(cluster),
+    ...replicaJumpsOf(cluster),
+    livenessChecks: Number(statistics.livenessPhaseCount > 0),
+    ...(unjudgedChecks && { unjudgedChecks }),
+    ...(hasAbandonedLoad && { hasAbandonedLoad }),
+  };
+}
+
+export const describeNoDecision = ({ hosts }: ClusterHarness): string =>
+  `no node reported ${hosts.hello.outcomesOnly ? 'an outcome' : 'a decision'}`;
+
+export const mayPass = (verdict: Verdict): boolean =>
+  verdict === 'conforms' || verdict === 'deviates';
+
+export const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
+  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
+
+/** Returns the outcomes of the searches that could not determine a violation's safety impact. */
+export const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>
+  failures.flatMap(({ result: { consequence, whole } }) => {
+    const impact = consequence?.consequence ?? whole?.cost;
+    return impact?.kind === 'unknown' ? [impact] : [];
+  });
+
+export const countOutages = ({ harness, coverage }: ClusterSuiteResults): number =>
+  (coverage.minorityDownRuns ?? 0) + (harness.reached.faults.outages ?? 0);

@@ -1,0 +1,48 @@
+/** Lists what the verdict of a cluster test takes for granted. */
+
+import { describeException, isExceptionId } from '../../../../model/rules/exceptions.js';
+import type { Verdict } from '../../../../model/rules/rules.js';
+import { formatDrift } from '../../../report/schedule/clock-text.js';
+import { Terms } from '../../terms.js';
+import type { ClusterHarness } from '../harness.js';
+import { mayPass } from './assessment.js';
+
+const UNCONFINED =
+  'The program changes no file and opens no socket behind the standard library, as C code could. ' +
+  'Only Linux 6.2 or later, with Landlock and seccomp, can enforce that.';
+
+/** Describes the guarantees of links and clocks that the adapter declares and the verdict assumes. */
+export const describeGuarantees = ({
+  hosts: {
+    hello: { links, clocks },
+  },
+}: ClusterHarness): string[] => [
+  ...(links?.fifo === true ? ['links deliver messages in order'] : []),
+  ...(links?.once === true ? ['no message arrives twice'] : []),
+  ...(clocks ? [`clocks drift by at most ${formatDrift(clocks.drift)}`] : []),
+];
+
+export function listAssumptions(harness: ClusterHarness, verdict: Verdict): string[] {
+  const terms = new Terms(harness.hosts.hello);
+  return [
+    ...(harness.hosts.hello.caps?.confined === false ? [UNCONFINED] : []),
+    ...describeGuarantees(harness).map(
+      (guarantee) =>
+        `The ${terms.noun} declares that ${guarantee}, so only such schedules were run.`,
+    ),
+    ...(harness.hosts.hello.caps?.matchedReplies === true
+      ? [
+          'Any message may arrive late, even after a restart. ' +
+            `${terms.capability('matchedReplies')} applies ` +
+            'only to --role leader, because paxcheck cannot tell replies from requests here.',
+        ]
+      : []),
+    ...(mayPass(verdict) ? [...harness.statistics.exercisedCounts.keys()] : [])
+      .filter(isExceptionId)
+      .sort()
+      .map((id) => `In some runs, ${describeException(id)}.`),
+    ...[...harness.statistics.skipReasons]
+      .sort()
+      .map((reason) => `The ${terms.noun} skipped some inputs: ${reason}`),
+  ];
+}

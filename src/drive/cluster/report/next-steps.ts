@@ -1,0 +1,170 @@
+/** Says what to do after a cluster test. */
+
+import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
+import { adviseRealTimers } from '../../adapter/host-limits.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { CommonReport } from '../../common-report.js';
+import { Terms } from '../../terms.js';
+import {
+  adviseDamagedCommand,
+  adviseDecisionEvents,
+  adviseProtocolEvents,
+} from '../event-advice.js';
+import type { ClusterHarness } from '../harness.js';
+import { adviseHostUpdate } from '../host-version.js';
+import { ASSERTION } from '../node-failure.js';
+import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
+import { listCaveats } from './caveats.js';
+import type { ClusterFinding } from './finding.js';
+import { MORE_TIME_ADVICE } from './gaps.js';
+import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
+import type { ClusterSuiteResults } from './suite-results.js';
+import { adviseWeakSearch } from './weak-search.js';
+
+const adviseOnDuplicates = (terms: Terms): string =>
+  'This schedule fails only if a message arrives twice. If your transport rules that out, ' +
+  `${terms.declare('links', '{"once": true}')}. ` +
+  'TCP does not rule it out if a node resends a message, such as after reconnecting.';
+
+const ROLE_OUTAGE_ADVICE =
+  'An outage may also cut off half of the leaders, learners and clients. If the design needs one of ' +
+  'them, such as a distinguished learner, give no other node its role in "nodeRoles". ' +
+  'Give a relay or registry an empty list of roles.';
+
+const LOAD_ADVICE =
+  'While clients kept sending, no reachable node sent a message to another. Look for a timer that ' +
+  'each request restarts, such as the election timeout, in the node or the code that wraps it.';
+
+const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
+  ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule) &&
+  !events.some(({ event }) => event.kind === 'accepted');
+
+/** `needsTime` is true if a higher time limit could change the result. */
+export function listNextSteps(
+  results: ClusterSuiteResults,
+  assessment: Assessment,
+  common: CommonReport<'cluster'>,
+  needsTime: boolean,
+): string[] {
+  const { harness, failures } = results;
+  const { findings, reached, evidence, undeclaredRoles } = assessment;
+  const { lackOfTime, lackOfEvidence, lacksKinds, onlyLacksRuns } = assessment;
+  const { verdict } = common;
+  const { outcomesOnly } = harness.hosts.hello;
+  // The other verdicts do not rest on the gaps, and so their summaries name none.
+  const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
+  return [
+    ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
+    ...(mayPass(verdict) ? listCaveats(harness).map(({ advice }) => advice) : []),
+    ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
+      ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
+      : []),
+    ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(harness)
+      ? [adviseProtocolEvents(harness.hosts.hello)]
+      : []),
+    ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${lackOfEvidence}.`] : []),
+    ...new Set([
+      ...decisiveGaps.flatMap(({ remedy }) => remedy ?? []),
+      ...(needsTime && verdict === 'inconclusive' ? [MORE_TIME_ADVICE] : []),
+    ]),
+    ...(failures.some(({ needsDuplicate }) => needsDuplicate === true)
+      ? [adviseOnDuplicates(new Terms(harness.hosts.hello))]
+      : []),
+    ...(!outcomesOnly && hasIncompletePhase2Log(harness) && findings.some(lacksVotes)
+      ? [
+          adviseProtocolEvents(
+            harness.hosts.hello,
+            'The report can then name the step that causes this failure.',
+          ),
+        ]
+      : []),
+    ...(decisiveGaps.some(({ voidsTest }) => voidsTest) || (needsTime && !evidence.tested)
+      ? []
+      : suggestNextSteps(common, findings, results)),
+    ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
+    ...(onlyLacksRuns && lackOfTime === null && !lacksKinds ? [adviseMoreRuns(harness)] : []),
+    ...adviseHostUpdate(harness.hosts.hello),
+  ];
+}
+
+/** Suggests the options that help when a limit was reached. */
+function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
+  const { harness, failures } = results;
+  const { options } = harness;
+  const impacts = unknownImpacts(failures);
+  if (impacts.length === 0) return [];
+  return [
+    ...(impacts.some(({ limit }) => limit === 'impact-states') ? ['Raise --max-states.'] : []),
+    'Fix the violation and test again, or shrink the search for its safety impact with ' +
+      (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
+      `--actions below ${options.actions} and --proposals below ${options.proposals}.`,
+  ];
+}
+
+/** The smallest cluster in which a majority is less than all nodes. */
+const MIN_FAULT_TOLERANT_NODES = 3;
+
+function suggestNextSteps(
+  { verdict, tested }: CommonReport<'cluster'>,
+  findings: readonly ClusterFinding[],
+  results: ClusterSuiteResults,
+): string[] {
+  if (findings[0]?.rule === ASSERTION && findings[0].differs === undefined)
+    return [
+      'Fix the bug, and keep the schedule as a regression test.' +
+        (results.harness.options.keepGoing || results.replayed !== undefined
+          ? ''
+          : ' The failure may hide a disagreement; add --keep-going to search past it.'),
+    ];
+  const { hello } = results.harness.hosts;
+  if (!tested) return [adviseDecisionEvents(hello), ...adviseRealTimers(hello)];
+  if (findings.some(({ differs }) => differs !== undefined))
+    return [
+      'Make the nodes deterministic (clocks, random numbers, ' +
+        'threads), so that schedules can be replayed.',
+    ];
+  const { harness, failures } = results;
+  const stallAdvice = failures.flatMap(({ run: { stuckNode, actions } }) => {
+    if (stuckNode === null) return [];
+    const isIdle = stuckNode.steps < harness.options.quietSteps;
+    const check = actions.at(-1);
+    const down = check?.do === 'quiet' ? (check.down ?? []) : [];
+    return [
+      stuckNode.isUnderLoad
+        ? LOAD_ADVICE
+        : stuckNode.property.advice(isIdle && actions.length === 1, new Terms(hello)),
+      down.some((node) => !harness.layout.votes(node)) && ROLE_OUTAGE_ADVICE,
+      !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
+      ...adviseRealTimers(hello),
+    ].filter((advice) => advice !== false);
+  });
+  if (findings.length > 0)
+    return [
+      ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(harness.hosts.hello)]),
+      ...adviseClocks(findings),
+      ...new Set(stallAdvice),
+      'To inspect the events, write them with --save-trace ' +
+        'FILE and run "paxcheck check FILE".',
+    ];
+  if (verdict !== 'conforms') return [];
+  if (results.replayed !== undefined)
+    return [
+      'Also search without --replay, because a changed node can have the same bug on another schedule.',
+    ];
+  return [
+    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree || harness.reached.settings
+      ? []
+      : [
+          'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
+            'small values among the choices: see docs/guides/fault-injection.md#vary-the-settings.',
+        ]),
+    // Raising the delay bound adds nothing until the schedules within it are used up.
+    `To test more schedules, raise --random-runs or ${results.coverage.systematicResult?.completedDelayBound === harness.options.departures ? '--delay-bound' : '--max-schedules'}, or change --seed.`,
+  ];
+}
+
+/** Returns true if the nodes may omit proposals or votes, so that a bug may show only in decisions. */
+function hasIncompletePhase2Log({ hosts }: ClusterHarness): boolean {
+  const { complete = [] } = hosts.hello;
+  return !complete.includes('accept') || !complete.includes('accepted');
+}

@@ -1,0 +1,121 @@
+/** Writes the headline of a cluster report, after its verdict. */
+
+import type { Verdict } from '../../../../model/rules/rules.js';
+import { joinWithAnd } from '../../../base/join-with-and.js';
+import { describeJumps } from '../../../report/text/replica-jumps.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { SuiteEvidence } from '../../verdict.js';
+import { describeStall } from '../liveness/properties.js';
+import { ASSERTION, describeFailing } from '../node-failure.js';
+import type { ReportedFailure } from '../search/failures.js';
+import { type Assessment, describeNoDecision, mayPass, unknownImpacts } from './assessment.js';
+import { describeGuarantees } from './assumptions.js';
+import { listCaveats } from './caveats.js';
+import type { ClusterFinding } from './finding.js';
+import { replayGapOf } from './gaps.js';
+import { ONLY_DECISIONS, comparesOnlyDecisions, summarizeRules } from './rules.js';
+import type { ClusterSuiteResults, ReplayFit } from './suite-results.js';
+import { describeWeakSearch } from './weak-search.js';
+
+export function composeSummary(
+  results: ClusterSuiteResults,
+  {
+    findings,
+    reached,
+    evidence,
+    isTooEarly,
+    lackOfTime,
+    lackOfEvidence,
+    onlyLacksRuns,
+  }: Assessment,
+  verdict: Verdict,
+): string {
+  const { harness, replayed, nondeterminism = null } = results;
+  const result =
+    (isTooEarly ? evidence.gaps[0] : null) ??
+    (onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
+    (onlyLacksRuns ? lackOfEvidence! : summarize(results, verdict, evidence, findings));
+  const caveats = mayPass(verdict) ? listCaveats(harness) : [];
+  return (
+    result +
+    (harness.hosts.hello.outcomesOnly
+      ? '; only decisions, applied entries and answers were judged'
+      : '') +
+    (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
+    caveats.map(({ headline }) => `; ${headline}`).join('') +
+    (mayPass(verdict) ? describeWeakSearch(reached) : '') +
+    describeChangedClocks(replayed?.fit) +
+    (nondeterminism === null ? '' : '; the nodes are not deterministic')
+  );
+}
+
+/** A failure within the nodes' own bound counts, but it may not be the one that was saved. */
+const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> = {}): string =>
+  changedClocks === undefined || mismatch !== undefined
+    ? ''
+    : `; the schedule ran on other clocks: ${changedClocks}`;
+
+/** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
+function describeCause(
+  { cause, actions }: ClusterFinding,
+  failures: readonly ReportedFailure[],
+): string {
+  if (cause === undefined) return '';
+  const { run } = failures.find((failure) => failure.run.cluster.performedActions === actions)!;
+  return ` after ${run.cluster.recorder.firstViolation?.at ?? 'a node'} violates ${cause}`;
+}
+
+/** Says, as a suffix for the summary, what the violation has led to, or else what it can lead to. */
+function describeConsequence({ rule, harm }: ClusterFinding, possible: string): string {
+  if (harm?.observed !== true) return `, so the cluster can ${possible}`;
+  return harm.rule === rule ? '' : `, and the cluster then violates ${harm.rule}`;
+}
+
+function summarize(
+  results: ClusterSuiteResults,
+  verdict: Verdict,
+  { tested, gaps }: SuiteEvidence,
+  findings: readonly ClusterFinding[],
+): string {
+  const { harness, replayed, failures } = results;
+  const nodes = findings[0]?.nodes ?? harness.options.nodes;
+  const cluster = `${[8, 11, 18].includes(nodes) ? 'an' : 'a'} ${nodes}-node cluster`;
+  const { failureWording } = driveProfileOf(harness.hosts.hello);
+  const replayMismatch = replayGapOf(results)?.reason;
+  if (replayMismatch !== undefined) return replayMismatch;
+  const [primaryFinding] = findings;
+  if (primaryFinding?.rule === ASSERTION)
+    return `a node in ${cluster} ${describeFailing(primaryFinding.got)}: ${primaryFinding.got}`;
+  const guarantees = joinWithAnd(describeGuarantees(harness));
+  const assumed = guarantees && `, assuming that ${guarantees}`;
+  switch (verdict) {
+    case 'unsafe':
+      return primaryFinding!.severity === 'consensus'
+        ? `${cluster} violates ` + primaryFinding!.rule + describeCause(primaryFinding!, failures)
+        : `a node in ${cluster} violates ` +
+            primaryFinding!.rule +
+            describeConsequence(primaryFinding!, failureWording.possible);
+    case 'deviates':
+      if (failures.some(({ result }) => result.usedQuorums?.kind === 'unsafe-sizes'))
+        return `the nodes use quorums whose sizes need not intersect, although no tested run ${failureWording.actual}`;
+      return primaryFinding!.severity === 'liveness'
+        ? describeStall(primaryFinding!)
+        : `a node violates ${primaryFinding!.rule}; no tested run ` +
+            `${failureWording.actual} as a result, but other runs might`;
+    case 'inconclusive':
+      if (!tested) return `nothing was tested: ${describeNoDecision(harness)}`;
+      return primaryFinding?.verdict !== 'inconclusive'
+        ? gaps[0]!
+        : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
+            (unknownImpacts(failures)[0]?.reason ?? gaps[0] ?? 'the search for it did not finish');
+    case 'conforms':
+      return replayed === undefined
+        ? 'the cluster has no violations in the tested schedules' +
+            (!harness.hosts.hello.outcomesOnly &&
+            comparesOnlyDecisions(summarizeRules(harness, failures))
+              ? ONLY_DECISIONS
+              : '') +
+            assumed
+        : 'no violations in the replayed schedule' + (harness.hosts.hello.clocks ? assumed : '');
+  }
+}

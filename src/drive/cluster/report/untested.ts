@@ -1,0 +1,87 @@
+/** Lists what a cluster test has left untested. */
+
+import { count } from '../../../base/base.js';
+import { describeUnjudgedEvents } from '../../../report/check/passed-over.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import { Terms } from '../../terms.js';
+import type { ClusterCoverage } from '../coverage.js';
+import { listUncheckedReads, listUncheckedValues } from '../event-advice.js';
+import { listUntestedByHost } from '../host-version.js';
+import { LIVENESS_PROPERTIES } from '../liveness/properties.js';
+import { listUntestedParts } from '../simulation/parts/parts.js';
+import { countOutages, wasCutShort } from './assessment.js';
+import type { ClusterSuiteResults } from './suite-results.js';
+import { listUnjudgedChecks } from './unjudged-checks.js';
+
+/** Event kinds that must be reported completely for all rules to be checked. */
+const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
+
+export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
+  const { harness, replayed, coverage } = results;
+  const { testedValues = [], refusals = [] } = coverage.values ?? {};
+  const { hello, canCrash } = harness.hosts;
+  const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
+    (kind) => hello.complete?.includes(kind) !== true,
+  );
+  const terms = new Terms(hello);
+  return [
+    ...terms.listUntestedRoles('cluster'),
+    FIXED_LIMITS.otherSchedules,
+    canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
+    ...(hello.caps?.sockets === true
+      ? ['races between threads, concurrent requests at one node, and missing syncs']
+      : []),
+    ...listUntestedParts(harness.hosts, reached, replayed === undefined),
+    ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
+    ...(incompleteKinds.length > 0 && !hello.outcomesOnly
+      ? [
+          `rules that need every ${incompleteKinds.join(', ')} event (these kinds ` +
+            `are not listed under "complete" in ${terms.place})`,
+        ]
+      : []),
+    ...(replayed === undefined
+      ? [
+          `values other than ${['letters', ...testedValues.map((value) => JSON.stringify(value))].join(', ')}`,
+        ]
+      : []),
+    ...[...refusals].map(([value, reason]) => `the value ${JSON.stringify(value)}: ${reason}`),
+    ...(hello.clocks
+      ? ['clocks that jump, change their rate or stand still while a node is down']
+      : []),
+    ...listUntestedByHost(hello),
+    ...listUncheckedValues(hello),
+    ...(harness.statistics.commandlessEntryCount > 0
+      ? [
+          `the commands of ${count(harness.statistics.commandlessEntryCount)} entries that show no request ` +
+            '(list the requests of each entry in "ops")',
+        ]
+      : []),
+    ...[...harness.statistics.unjudgedEvents.values()]
+      .map(({ eventKind, reason }) => describeUnjudgedEvents(eventKind, reason))
+      .sort(),
+    ...listUncheckedReads(hello, reached),
+    ...listUncheckedLiveness(results),
+    ...listUnjudgedChecks(reached),
+    ...(replayed?.run.checks?.some(({ kind }) => kind === 'not run')
+      ? [
+          "a liveness check of the schedule (its outage could not be prepared, or the nodes' clocks ran out)",
+        ]
+      : []),
+    ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
+  ];
+}
+
+function listUncheckedLiveness(results: ClusterSuiteResults): string[] {
+  const { hosts, traits, options, reached } = results.harness;
+  const isReplay = results.replayed !== undefined;
+  const hasReplicas = !isReplay && options.quietSteps > 0 && driveProfileOf(hosts.hello).hasSlots;
+  const excuse = hosts.caps.catchUp === false ? 'declared' : 'observed';
+  const facts = {
+    hasChecks: isReplay || reached.livenessChecks > 0,
+    hasOutages: countOutages(results) > 0,
+    terms: new Terms(hosts.hello),
+    excusesReplicas: hasReplicas && !traits.catchesUp ? excuse : undefined,
+  } as const;
+  return LIVENESS_PROPERTIES.flatMap(({ untested }) => untested(facts) || []);
+}
