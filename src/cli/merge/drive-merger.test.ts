@@ -46,6 +46,14 @@ describe('merging the shards of a cluster search', () => {
     expect(merge(job('1/2'), job('2/2', { rules })).summary).not.toContain('only decisions');
   });
 
+  it('says if the shards of a short search stay short together', () => {
+    const short = { shortSearch: true };
+    expect(merge(job('1/2', short), job('2/2', short)).summary).toContain('so short a search');
+    expect(merge(job('1/2'), job('2/2')).summary).not.toContain('so short');
+    const reached = { ...NO_COVERAGE, simulatedRuns: 290, simulatedEvidenceRuns: 200 };
+    expect(merge(job('1/2', short), job('2/2', { reached })).summary).not.toContain('so short');
+  });
+
   it('judges the evidence of all shards together', () => {
     const thin = { verdict: 'inconclusive', tooLittleEvidence: true, cutShort: true };
     const verdictWith = (simulatedRuns: number, findings: object[] = []) => {

@@ -36,11 +36,20 @@ describe.skipIf(!canBuild)('go-rpc', { timeout: 900_000 }, () => {
     expect(status).toBe(0);
   });
 
-  // These runs miss the bug `raise`, as docs/reference/measurements.md says.
-  test('has the bug anyvote found in 600 runs, and replayed', () => {
-    const bug = 'anyvote';
+  test.each([
+    ['anyvote', 1],
+    ['anyvote', 2],
+    ['raise', 1],
+    ['raise', 2],
+  ])('has the bug %s found in 300 runs of seed %i, and replayed', (bug, seed) => {
     const schedule = join(temporaryFolder(), 'failure.json');
-    const found = drive(bug, '--random-runs=600', '--max-schedules=20', `--save=${schedule}`);
+    const found = drive(
+      bug,
+      '--random-runs=300',
+      '--max-schedules=0',
+      `--seed=${seed}`,
+      `--save=${schedule}`,
+    );
     for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)]) {
       expect(stdout).toMatch(/^UNSAFE .*agreement/s);
       expect(status).toBe(1);

@@ -173,6 +173,37 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(n1.lines).toEqual(['ok', 'end']);
     });
 
+    describe('that lead to itself', () => {
+      const DELAYED = { chosen: { 'messages to itself': 'delayed' } };
+
+      test.each([
+        ['by default', undefined, false],
+        ['in a run that delays them', DELAYED, true],
+      ])('gets its answer %s', async (_, settings, usesNetwork) => {
+        const { n1, sent } = await Network.start(probe, 1, settings);
+        const lines = await n1.type('echo-after 0s', 'dial n1:8500', 'ask hello');
+        expect([lines.at(-1), sent.length > 0]).toEqual(['re: hello', usesNetwork]);
+      });
+
+      test('never counts as dead', async () => {
+        const network = await Network.start(probe, 1, DELAYED);
+        network.faults = loseAll;
+        await network.n1.type('echo-after 0s', 'dial n1:8500');
+        await network.wait(MINUTE_MS);
+        network.faults = (inFlight) => inFlight;
+        await network.wait(MINUTE_MS);
+        expect(network.n1.lines).toEqual(['ok']);
+      });
+
+      test.each(['tcp', 'http'])("is reached at once by its client's %s", async (client) => {
+        const { n1, sent } = await Network.start(probe, 1, DELAYED);
+        expect(await n1.type('echo-after 0s', `client ${client}`)).toContainEqual(
+          expect.stringMatching(/^got GET/),
+        );
+        expect(sent).toEqual([]);
+      });
+    });
+
     test('answers the sender of a datagram', async () => {
       const { n1, n2 } = await Network.start(probe);
       await n2.type('answer-datagram');

@@ -51,8 +51,8 @@ export class ProgramNode {
     return this.probe.stderr;
   }
 
-  start(seed = 1): Promise<void> {
-    return this.ask('init', { nodes: NODES, dir: this.folder, seed });
+  start(seed = 1, settings?: object): Promise<void> {
+    return this.ask('init', { nodes: NODES, dir: this.folder, seed, settings });
   }
 
   async restart(): Promise<void> {
@@ -85,9 +85,9 @@ export class Network {
     this.n2 = new ProgramNode(this, 'n2', command);
   }
 
-  static async start(command: Command, seed = 1): Promise<Network> {
+  static async start(command: Command, seed = 1, settings?: object): Promise<Network> {
     const network = new Network(command);
-    await Promise.all([network.n1.start(seed), network.n2.start(seed)]);
+    await Promise.all([network.n1.start(seed, settings), network.n2.start(seed, settings)]);
     return network;
   }
 

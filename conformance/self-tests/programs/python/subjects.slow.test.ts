@@ -43,15 +43,25 @@ describe.runIf(canRunPrograms).each(PROGRAMS)(
       expect(readFileSync(adapter, 'utf8').trimEnd().split('\n').length).toBeLessThanOrEqual(30);
     });
 
-    test.each(program.bugs)('is unsafe within 600 runs with the bug %s, which replays', (bug) => {
-      const schedule = join(temporaryFolder(), 'schedule.json');
-      const search = ['--random-runs=600', '--max-schedules=0', '--shrink-runs=30'];
-      const found = drive(bug, ...search, `--save=${schedule}`);
-      expect(found.verdict).toBe('unsafe');
-      const replayed = drive(bug, `--replay=${schedule}`);
-      expect(replayed.verdict).toBe('unsafe');
-      expect(rulesOf(replayed)).toEqual(rulesOf(found));
-    });
+    const searches = program.bugs.flatMap((bug) => [1, 2].map((seed) => [bug, seed] as const));
+
+    test.each(searches)(
+      'has the bug %s found in 300 runs of seed %i, and replayed',
+      (bug, seed) => {
+        const schedule = join(temporaryFolder(), 'schedule.json');
+        const search = [
+          '--random-runs=300',
+          `--seed=${seed}`,
+          '--max-schedules=0',
+          '--shrink-runs=30',
+        ];
+        const found = drive(bug, ...search, `--save=${schedule}`);
+        expect(found.verdict).toBe('unsafe');
+        const replayed = drive(bug, `--replay=${schedule}`);
+        expect(replayed.verdict).toBe('unsafe');
+        expect(rulesOf(replayed)).toEqual(rulesOf(found));
+      },
+    );
 
     test.each([1, 2, 3])('conforms in 200 runs of seed %i, with the liveness check', (seed) => {
       const report = drive('', '--random-runs=200', '--max-schedules=0', `--seed=${seed}`);

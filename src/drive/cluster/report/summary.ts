@@ -14,6 +14,7 @@ import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { replayGapOf } from './gaps.js';
 import { ONLY_DECISIONS, comparesOnlyDecisions, summarizeRules } from './rules.js';
+import { SHORT_SEARCH, isShortPass } from './short-search.js';
 import type { ClusterSuiteResults, ReplayFit } from './suite-results.js';
 import { describeWeakSearch } from './weak-search.js';
 
@@ -44,6 +45,7 @@ export function composeSummary(
     (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
     caveats.map(({ headline }) => `; ${headline}`).join('') +
     (mayPass(verdict) ? describeWeakSearch(reached) : '') +
+    (isShortPass(results, reached, verdict) ? SHORT_SEARCH : '') +
     describeChangedClocks(replayed?.fit) +
     (nondeterminism === null ? '' : '; the nodes are not deterministic')
   );

@@ -1,6 +1,7 @@
 /** Sorts messages into classes without knowing their protocol. A poor class only wastes steps. */
 
 import { isObject } from '../../../base/objects.js';
+import type { DrivenCluster } from '../cluster.js';
 
 /** Deep enough for an envelope around a tagged body. Deeper fields are mostly log entries. */
 const MAX_DEPTH = 3;
@@ -18,6 +19,12 @@ export function shapeOf(message: unknown): string {
   if (typeof message === 'string') return String(Math.round(4 * Math.log2(message.length)));
   return outline(message, MAX_DEPTH);
 }
+
+/** On sockets, `type` names what the program has written, and the other fields are mostly TCP's. */
+export const shapeIn = ({ tcpView }: Pick<DrivenCluster, 'tcpView'>, message: unknown): string =>
+  tcpView !== undefined && isObject(message) && typeof message.type === 'string'
+    ? message.type
+    : shapeOf(message);
 
 function outline(value: unknown, depth: number): string {
   if (typeof value === 'boolean' || value === null) return String(value);

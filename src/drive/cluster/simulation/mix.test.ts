@@ -3,8 +3,12 @@ import { batches } from '../../../../conformance/subjects/designs/batches.js';
 import { instances } from '../../../../conformance/subjects/designs/instances.js';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { oneByOne } from '../../../../conformance/subjects/nodes/one-by-one.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createThreeNodeHarness,
+  reportingOnlyDecisions,
+} from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { sampleOf } from '../../../testing/sample.js';
 import { learnTraits } from '../probes/probes.js';
@@ -34,11 +38,25 @@ test.each(
   );
 });
 
+test.each([
+  ['single-decree Paxos', 30, () => nodeModule('right')],
+  ['a log with a prepare for each slot, by blocking calls', 30, () => oneByOne(instances())],
+  ['Multi-Paxos', 0, () => logModule()],
+])('if %s reports only decisions, %i of 60 runs are contests', async (_, expected, create) => {
+  const harness = await createThreeNodeHarness(reportingOnlyDecisions(create()));
+  harness.traits = await learnTraits(harness);
+  const numbers = INDEXES.slice(0, 60).map((index) =>
+    runNumberAt(harness, { number: 1, shardCount: 1 }, index),
+  );
+  expect(new Set(numbers).size).toBe(60);
+  expect(numbers.filter((run) => parseRunNumber(run).kind === 'ballots')).toHaveLength(expected);
+});
+
 test('all other runs are the same with and without a stable leader', () => {
   for (const index of INDEXES) {
     const id = parseRunNumber(runNumberOf(index));
     const kind = id.kind === 'deposed' ? 'ballots' : id.kind;
-    expect(runNumberOf(index, false)).toBe(numberRun({ ...id, kind }));
+    expect(runNumberOf(index, 'singleBallots')).toBe(numberRun({ ...id, kind }));
   }
 });
 

@@ -7,7 +7,7 @@ import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
 import { findKind } from '../timer-kinds.js';
 import type { TimerRole, TimerRoles } from '../timer-roles.js';
-import { shapeOf } from './message-shape.js';
+import { shapeIn } from './message-shape.js';
 
 /** A node's step, whose lists grow as further timers fire in it. */
 interface Step {
@@ -181,13 +181,16 @@ export class NodeTime {
     if (goal === 'routine message') return step.sent.length > 0;
     return GOALS[goal].rank(this.roleOf(step.fired!)) > 0
       ? this.hasNews(step)
-      : step.sent.some(({ message }) => this.roles.campaignShapes.includes(shapeOf(message)));
+      : step.sent.some(({ message }) =>
+          this.roles.campaignShapes.includes(shapeIn(this.cluster, message)),
+        );
   }
 
   private hasNews({ sent }: Step): boolean {
     const { chatterShapes } = this.roles;
     return sent.some(
-      ({ message }) => chatterShapes.length === 0 || !chatterShapes.includes(shapeOf(message)),
+      ({ message }) =>
+        chatterShapes.length === 0 || !chatterShapes.includes(shapeIn(this.cluster, message)),
     );
   }
 

@@ -7,7 +7,7 @@ import type { DriverOptions } from '../../adapter/driver.js';
 import type { ClusterHarness, NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import type { JudgedHello } from '../outcomes.js';
-import { hasStableLeader, runNumberOf } from '../simulation/mix.js';
+import { chooseMix, runNumberOf } from '../simulation/mix.js';
 import type { RunStatistics } from '../statistics.js';
 
 export interface ModuleFile {
@@ -57,7 +57,7 @@ export const runNumberAt = (
   harness: ClusterHarness,
   { number, shardCount }: Shard,
   position: number,
-): number => runNumberOf(position * shardCount + number - 1, hasStableLeader(harness));
+): number => runNumberOf(position * shardCount + number - 1, chooseMix(harness));
 
 export const runCountOf = ({ number, shardCount }: Shard, runs: number): number =>
   Math.floor((runs + shardCount - number) / shardCount);

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"net"
+	"net/http"
 	"paxcheck"
 	"strings"
 )
@@ -19,6 +21,10 @@ func paxcheckMain() {
 			if request == "never-return" {
 				select {}
 			}
+			if kind, isClient := strings.CutPrefix(request, "client "); isClient {
+				callOwnNode(kind, node.ID+":8500")
+				return
+			}
 			line, staysOpen := strings.CutPrefix(request, "undecided ")
 			node.Type(line)
 			if requests++; !staysOpen {
@@ -29,4 +35,12 @@ func paxcheckMain() {
 			node.Report.Event("line", paxcheck.Fields{"text": line})
 		},
 	})
+}
+
+func callOwnNode(kind, address string) {
+	if kind == "http" {
+		_, _ = http.Get("http://" + address)
+	} else {
+		write(must(net.Dial("tcp", address)), "GET")
+	}
 }

@@ -90,14 +90,11 @@ test('released runs keep their share of the kills', async () => {
     expect(await countKills({ version: 2, kind: 'aimed', index })).toBe(0);
 });
 
-test.each([true, false])(
-  'the shares of the kills add up to --max-kills (stable leader: %s)',
-  (isLeaderStable) => {
+test.each(['stableLeader', 'singleBallots', 'singleBallotsUnseen'] as const)(
+  'the shares of the kills add up to --max-kills (%s)',
+  (mix) => {
     const kinds = new Set(
-      Array.from(
-        { length: 100 },
-        (_, index) => parseRunNumber(runNumberOf(index, isLeaderStable)).kind,
-      ),
+      Array.from({ length: 100 }, (_, index) => parseRunNumber(runNumberOf(index, mix)).kind),
     );
     expect(
       [...kinds].reduce((sum, kind) => sum + POLICIES[kind].killShare, SYSTEMATIC_KILL_SHARE),

@@ -95,3 +95,27 @@ test.for([
     expect((await driveClusterModule(module, 'nodes', { replay })).verdict).toBe('unsafe');
   },
 );
+
+describe('since version 6', () => {
+  async function countRuns(version: number, holds: (events: readonly Event[]) => boolean) {
+    const harness = await createHarnessOf(3, nodeModule('right'), { quietSteps: 0 });
+    harness.traits = await learnTraits(harness);
+    let count = 0;
+    for (let index = 0; index < 60; index++) {
+      const number = numberRun({ version, kind: 'ballots', index });
+      const { cluster } = await simulateRun(harness, { runs: 1, sizes: [3] }, number);
+      count += Number(holds(cluster.recorder.events as Event[]));
+    }
+    return count;
+  }
+  type Event = { kind: string; at: string; ballot?: number };
+
+  test('a first ballot may be overtaken before it proposes', async () => {
+    const isOvertaken = (events: readonly Event[]): boolean => {
+      const { ballot } = events.find(({ kind }) => kind === 'prepare')!;
+      const proposals = events.filter(({ kind }) => kind === 'accept');
+      return proposals.findIndex((event) => event.ballot === ballot) > 0;
+    };
+    expect(await countRuns(6, isOvertaken)).toBeGreaterThan(2 * (await countRuns(5, isOvertaken)));
+  });
+});

@@ -52,7 +52,7 @@ func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) 
 		peer = n.nodeAt(to)
 	}
 	sent := &datagram{n.source(s.local, to).IP, to.IP.Port(), bytes.Clone(data)}
-	if peer == process.ID {
+	if isImmediate(peer) {
 		n.receiveDatagram(peer, sent)
 	} else if peer != Nobody && n.hasRoomFor(data) {
 		kind, text := describe(data, "", gobTypes{})

@@ -82,7 +82,7 @@ func (n *network) dial(ctx context.Context, local, remote endpoint) (*connection
 	refusal := os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	peer := n.nodeAt(remote)
 	remote = remote.reached()
-	if peer == process.ID || peer == Nobody {
+	if peer == Nobody || isImmediate(peer) {
 		l := n.bound.listenerAt(remote)
 		if l == nil || peer == Nobody {
 			return nil, refusal
@@ -278,6 +278,9 @@ func (c *connection) askAgain() {
 		c.quickRefusal = 0
 	}
 	c.retries++
+	if c.key.peer == process.ID {
+		c.retries = 0 // A node never loses contact with itself.
+	}
 	if c.retries > maxRetriesEstablished || !c.hasHeard && (c.retries > maxRetriesWhileNew || c.quickRefusal > 0) {
 		if !n.silent[c.key.peer] {
 			notify(fmt.Sprintf("%s has not answered %d attempts, so it counts as dead, and connections to it fail.", c.key.peer, c.retries))

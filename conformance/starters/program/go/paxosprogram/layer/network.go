@@ -98,6 +98,14 @@ func (n *network) open(ctx context.Context, name string, localAddress, remoteAdd
 	return opened, n.bound.bind(local, binding{opened, local.IP.Addr(), strings.TrimPrefix(name, kind), mayShare})
 }
 
+// isImmediate reports whether a message bypasses the simulated network. In some runs only the
+// client's do, since a node's own acceptor may well answer last. Saved schedules without that setting
+// have the first choice.
+func isImmediate(peer string) bool {
+	return peer == process.ID &&
+		(process.client.isCalling() || Choose(process.host, "messages to itself", "immediate", "delayed") == "immediate")
+}
+
 func (n *network) receive(from string, body json.RawMessage) {
 	n.silent[from], n.quickRefusal = false, 0
 	if received := Decode[message](body); received.Segment != nil {

@@ -76,6 +76,11 @@ func RunMain() { main_main() }
 // GoroutineID identifies the caller.
 func GoroutineID() uint64 { return getg().goid }
 
+// Origin returns the goroutine that started the caller, and the package in which it did so.
+func Origin() (parent uint64, creator string) {
+	return getg().parentGoid, funcpkgpath(findfunc(getg().gopc))
+}
+
 // NextTimer returns the nanoseconds until the bubble's earliest timer, or -1 if it has none.
 func NextTimer() int64 {
 	bubble, delay := getg().bubble, int64(-1)
