@@ -1,5 +1,7 @@
 /** Formats the actions of a schedule and their messages. */
 
+import { plural } from '../../base/base.js';
+import { increment } from '../../base/counts.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../base/truncate-text.js';
@@ -24,7 +26,9 @@ const namesNode = (value: unknown, node: string): boolean =>
 
 /** Returns the readable form of what a program wrote to a simulated socket. */
 export const sentTextOf = (message: unknown): string | undefined =>
-  isObject(message) && 'wire' in message && typeof message.text === 'string'
+  isObject(message) &&
+  ('wire' in message || 'datagram' in message) &&
+  typeof message.text === 'string'
     ? message.text
     : undefined;
 
@@ -69,6 +73,17 @@ export const formatNodeAction = (action: NodeAction): string => formatAction(act
 
 /** Like `formatNodeAction`, but leaves nothing out. */
 export const formatWholeAction = (action: NodeAction): string => formatAction(action, true);
+
+/** Lists the timers that these actions fire, for example `"tick" of n1 (3 times)`. */
+export function listTimers(actions: readonly NodeAction[]): string {
+  const counts = new Map<string, number>();
+  for (const action of actions)
+    if (action.do === 'fire')
+      increment(counts, `${JSON.stringify(action.timer)} of ${action.node}`);
+  return [...counts]
+    .map(([timer, times]) => (times === 1 ? timer : `${timer} (${plural(times, 'time')})`))
+    .join(', ');
+}
 
 function formatAction(action: NodeAction, isWhole: boolean): string {
   const format = (value: unknown): string =>

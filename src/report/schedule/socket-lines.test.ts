@@ -1,0 +1,406 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type Envelope,
+  type NodeAction,
+  type RecordedStep,
+  actingNode,
+} from '../../schedule/schedule.js';
+import { describeSteps } from './schedule-text.js';
+
+type Step = readonly [NodeAction, RecordedStep?];
+
+/** The segments from one end of a connection, as Python's layer writes them. */
+function endOf(from: string, to: string, dials: boolean, connection = '0.1') {
+  const segment = (tcp: string, text: string, rest: object = {}): Envelope => ({
+    from,
+    to,
+    message: { text, wire: { tcp, connection, dials, ...rest } },
+  });
+  return {
+    control: (tcp: string) => segment(tcp, `TCP ${tcp}`),
+    write: (text: string, first = 0) => segment('data', text, { first, segments: [['', text]] }),
+    retry: (text: string) => segment('retry', 'TCP retry', { first: 0, segments: [['', text]] }),
+    end: (first: number, ending = 'close') =>
+      segment('data', 'TCP close', { first, segments: [[ending]] }),
+  };
+}
+
+const [dialer, listener] = [endOf('n1', 'n2', true), endOf('n2', 'n1', false)];
+const [connect, accept, reset] = [
+  dialer.control('connect'),
+  listener.control('accept'),
+  listener.control('reset'),
+];
+const [prepare, promise] = [dialer.write('prepare'), listener.write('promise')];
+
+const datagram = (from: string, to: string, text: string): Envelope => ({
+  from,
+  to,
+  message: { text, wire: { udp: text } },
+});
+
+const sending =
+  (action: NodeAction) =>
+  (...sent: Envelope[]): Step => [
+    action,
+    { out: sent.map(({ to, message }) => ({ to, message })) },
+  ];
+const propose = sending({ do: 'propose', node: 'n1', value: 'x' });
+const deliver = (envelope: Envelope, ...sent: Envelope[]): Step =>
+  sending({ do: 'deliver', ...envelope })(...sent);
+const fire = (timer: string, ...sent: Envelope[]): Step =>
+  sending({ do: 'fire', node: 'n1', timer })(...sent);
+const drop = (envelope: Envelope): Step => [{ do: 'drop', ...envelope }];
+const crash = (node: string): Step => [{ do: 'crash', node }];
+const reboot = (node: string): Step[] => [crash(node), [{ do: 'restart', node }]];
+const printing = ([action, step]: Step): Step => [action, { ...step, printed: ['hi'] }];
+const partition: Step = [{ do: 'partition', groups: [['n1'], ['n2', 'n3']] }];
+
+function show(run: readonly Step[], failingStep = 0, verbose = false): string[] {
+  const actions = run.map(([action]) => action);
+  const steps = run.map(([action, step]) => {
+    const node = actingNode(action);
+    return { ...(node !== null && { node }), ...step };
+  });
+  const marks = { step: failingStep - 1, cited: [], events: new Set<number>() };
+  return describeSteps({ nodes: 3, actions, steps }, marks, verbose).map((line) => line.trim());
+}
+
+/** Leaves out the request and the count of folded steps. */
+const bodyOf = (run: readonly Step[], failingStep?: number): string[] =>
+  show(run, failingStep)
+    .slice(1)
+    .filter((line) => !line.includes('bookkeeping'));
+
+const numbersOf = (run: readonly Step[], failingStep?: number): string =>
+  bodyOf(run, failingStep)
+    .flatMap((line) => /^(?:! )?([\d,-]+)\./.exec(line)?.[1] ?? [])
+    .join(' ');
+
+describe('a call over TCP', () => {
+  const call = [
+    propose(connect),
+    deliver(connect, accept),
+    deliver(accept, prepare),
+    deliver(prepare, promise),
+    deliver(promise, dialer.end(1)),
+    deliver(dialer.end(1)),
+  ];
+
+  it('shares a line with its reply, without the handshake and the close', () => {
+    expect(show(call)).toEqual([
+      '1. propose "x" at n1',
+      '4-5. deliver n1 <-> n2: prepare  =>  promise',
+      "(3 more steps of TCP's bookkeeping with --verbose)",
+    ]);
+  });
+
+  it('keeps every step with --verbose', () => {
+    expect(show(call, 0, true).filter((line) => /^\d\./.test(line))).toHaveLength(6);
+  });
+
+  it.each([
+    [2, '2 4-5'],
+    [4, '4 5'],
+    [5, '4 5'],
+  ])('keeps a line for the marked step %i', (step, numbers) => {
+    expect(numbersOf(call, step)).toBe(numbers);
+  });
+
+  it('keeps what is printed, and on a shared line says by whom', () => {
+    expect(bodyOf(call.map((step, index) => (index > 2 ? printing(step) : step)))).toEqual([
+      '4-5. deliver n1 <-> n2: prepare  =>  promise',
+      'n2 printed: hi',
+      'n1 printed: hi',
+      '6. deliver n1 -> n2: TCP close',
+      'printed: hi',
+    ]);
+  });
+
+  it('is paired with a reply that needs a connection of its own', () => {
+    const [back, backListener] = [endOf('n2', 'n1', true), endOf('n1', 'n2', false)];
+    const run = [
+      propose(prepare),
+      deliver(prepare, back.control('connect')),
+      deliver(back.control('connect'), backListener.control('accept')),
+      deliver(backListener.control('accept'), back.write('promise')),
+      deliver(back.write('promise')),
+    ];
+    expect(numbersOf(run)).toBe('2-5');
+  });
+
+  it('appears once, where the program gets it', () => {
+    const [second, retry] = [dialer.write('accept', 1), dialer.retry('prepare')];
+    const run = [
+      propose(prepare, second),
+      drop(prepare),
+      deliver(second),
+      fire('tcp-retry', retry, retry, retry),
+      drop(retry),
+      deliver(retry),
+      deliver(retry),
+    ];
+    expect(bodyOf(run)).toEqual([
+      '2. drop n1 -> n2: prepare',
+      '6. deliver n1 -> n2: prepare; accept (sent in step 1; another copy was dropped in step 2)',
+    ]);
+  });
+
+  it('is not lost with a copy, if it only waits for an earlier write', () => {
+    const second = dialer.write('accept', 1);
+    expect(bodyOf([propose(prepare, second, second), deliver(second), drop(second)])).toEqual([]);
+  });
+
+  it('is not disturbed by the loss of a repeated handshake', () => {
+    expect(numbersOf([...call, drop(accept)])).toBe('4-5');
+  });
+
+  it('counts the folded steps among those that an excerpt hides', () => {
+    const heals = Array<Step>(200).fill([{ do: 'heal' }]);
+    expect(show([...call, ...heals]).at(-1)).toMatch(/^176 of 206 steps hidden/);
+  });
+
+  it("reads Go's segments and datagrams", () => {
+    const segment = (from: string, to: string, text: string, wire: object): Envelope => ({
+      from,
+      to,
+      message: { text, wire: { connection: [0, 1], fromDialer: from === 'n1', ...wire } },
+    });
+    const dial = segment('n1', 'n2', '(connect)', { to: {}, wantsAnswer: true, parts: [{}] });
+    const ack = segment('n2', 'n1', '(acknowledgement)', {});
+    const write = segment('n1', 'n2', 'prepare', { first: 1, parts: [{ data: 'AA==' }] });
+    const unknown = segment('n2', 'n1', '(reset)', { unknown: true });
+    const ping = { from: 'n1', to: 'n3', message: { text: 'ping', datagram: {} } };
+    const run = [
+      propose(dial),
+      deliver(dial, ack),
+      deliver(ack, write),
+      deliver(write, unknown),
+      deliver(unknown, ping),
+      deliver(ping),
+    ];
+    expect(bodyOf(run)).toEqual([
+      '4. deliver n1 -> n2: prepare (rejected)',
+      '5. deliver n2 -> n1: connection reset',
+      '6. deliver n1 -> n3: ping',
+    ]);
+  });
+});
+
+describe('the replies to a broadcast', () => {
+  const [to2, to3] = [datagram('n1', 'n2', 'prepare'), datagram('n1', 'n3', 'prepare')];
+  const [from2, from3] = [datagram('n2', 'n1', 'promise'), datagram('n3', 'n1', 'promise')];
+  const calls = [propose(to2, to3), deliver(to2, from2), deliver(to3, from3)];
+
+  it('join their calls', () => {
+    expect(bodyOf([...calls, deliver(from2), deliver(from3)])).toEqual([
+      '2,4. deliver n1 <-> n2: prepare  =>  promise',
+      '3,5. deliver n1 <-> n3: prepare  =>  promise',
+    ]);
+  });
+
+  it('do not move past a fault', () => {
+    expect(bodyOf([...calls, crash('n2'), deliver(from2)]).at(-1)).toBe(
+      '5. deliver n2 -> n1: promise (sent in step 2)',
+    );
+  });
+
+  it('do not move past the next phase', () => {
+    const next = datagram('n1', 'n3', 'accept');
+    const run = [propose(to2, next), deliver(to2, from2), deliver(next), deliver(from2)];
+    expect(numbersOf(run)).toBe('2 3 4');
+  });
+
+  it('neither move nor are passed if they print', () => {
+    expect(numbersOf([...calls, printing(deliver(from2)), deliver(from3)])).toBe('2 3 4 5');
+  });
+
+  it('come from the node that was called', () => {
+    const [write, other] = [dialer.write('prepare'), endOf('n3', 'n1', true).write('promise')];
+    const relay = endOf('n2', 'n3', true).control('connect');
+    const run = [propose(write), deliver(write, relay), deliver(relay, other), deliver(other)];
+    expect(numbersOf(run)).toBe('2 4');
+  });
+
+  it('are not calls themselves', () => {
+    const next = datagram('n1', 'n2', 'accept');
+    expect(numbersOf([...calls.slice(0, 2), deliver(from2, next), deliver(next)], 2)).toBe('2 3 4');
+  });
+
+  it.each([
+    ['go to another node', datagram('n2', 'n3', 'promise')],
+    ['are long', datagram('n2', 'n1', 'p'.repeat(154))],
+  ])('keep their lines if they %s', (_, reply) => {
+    expect(numbersOf([propose(to2), deliver(to2, reply), deliver(reply)])).toBe('2 3');
+  });
+});
+
+describe('a timer', () => {
+  const notesOf = (run: readonly Step[]): string[] =>
+    bodyOf(run).filter((line) => line.includes(' has not '));
+
+  it.each([
+    ['delayed in the network', []],
+    ['dropped in step 2', [drop(prepare)]],
+    ['n2 is down', [crash('n2')]],
+    ['a partition separates them', [partition]],
+    [
+      'dropped in step 3; n2 is down',
+      [crash('n2'), drop(prepare), [{ do: 'restart', node: 'n2' }]],
+    ],
+  ] satisfies [string, Step[]][])('says why a call is held up: %s', (cause, faults) => {
+    expect(notesOf([propose(prepare), ...faults, fire('recv')])).toEqual([
+      `n2 has not received prepare from n1 (${cause})`,
+    ]);
+  });
+
+  it('does not blame a later drop', () => {
+    expect(notesOf([propose(prepare), fire('recv'), drop(prepare)])).toEqual([
+      'n2 has not received prepare from n1 (delayed in the network)',
+    ]);
+  });
+
+  it('names a handshake that comes too late', () => {
+    expect(
+      notesOf([propose(connect), deliver(connect, accept), fire('a'), deliver(accept)]),
+    ).toEqual(['n1 has not connected to n2 (delayed in the network)']);
+  });
+
+  it('shows a lost handshake, and what the partition has to do with it', () => {
+    expect(bodyOf([propose(connect), partition, drop(connect)]).at(-1)).toBe(
+      '3. drop n1 -> n2: TCP handshake (a partition separates them)',
+    );
+  });
+
+  it('has the note if it is the one that hangs up', () => {
+    const run = [
+      propose(prepare),
+      fire('sleep'),
+      deliver(prepare, promise),
+      fire('sleep'),
+      printing(fire('recv', dialer.end(1))),
+      deliver(promise),
+    ];
+    expect(bodyOf(run).slice(2)).toEqual([
+      '4. fire timer "sleep" of n1',
+      '5. fire timer "recv" of n1',
+      'n1 has not received promise from n2 (delayed in the network)',
+      'printed: hi',
+      '6. deliver n2 -> n1: promise (sent in step 3; too late: n1 hung up in step 5)',
+    ]);
+  });
+
+  it.each([
+    ['the call arrives in time', [propose(prepare), fire('a'), deliver(prepare)]],
+    [
+      'the connection is used later',
+      [propose(connect), fire('a'), deliver(connect, accept), deliver(accept, prepare)],
+    ],
+    [
+      'the handshake is over',
+      [propose(connect), deliver(connect, accept), deliver(accept), fire('a')],
+    ],
+    ['it makes the call', [propose(), fire('a', prepare)]],
+    ['the caller has hung up', [propose(prepare), propose(dialer.end(1)), fire('a')]],
+    ['the caller has crashed', [propose(prepare), ...reboot('n1'), fire('a')]],
+    ["it is another node's", [propose(prepare), [{ do: 'fire', node: 'n3', timer: 'a' }]]],
+  ] satisfies [string, Step[]][])('has no note if %s', (_, run) => {
+    expect(notesOf(run)).toEqual([]);
+  });
+
+  it('does not wait for a reply that is written after the caller has hung up', () => {
+    const run = [
+      propose(prepare),
+      deliver(prepare),
+      fire('a', dialer.end(1)),
+      deliver(dialer.end(1), promise),
+    ];
+    expect(notesOf(run)).toEqual([]);
+  });
+
+  it('shares a line with those that follow it', () => {
+    const run = [
+      propose(connect),
+      fire('tick'),
+      fire('tcp-retry', connect),
+      fire('tick'),
+      fire('a'),
+    ];
+    expect(bodyOf(run, 5)).toEqual([
+      '2-4. fire 2 timers: "tick" of n1 (2 times)',
+      'n1 has not connected to n2 (delayed in the network)',
+      '! 5. fire timer "a" of n1',
+    ]);
+  });
+
+  it.each([
+    ['dials', endOf('n1', 'n3', true).control('connect')],
+    ['writes', dialer.write('accept', 1)],
+    ['sends a datagram', datagram('n1', 'n3', 'prepare')],
+  ])("is shown although it is TCP's, if the program then %s", (_, sent) => {
+    expect(numbersOf([propose(prepare), fire('tcp-retry', sent)])).toBe('2');
+  });
+});
+
+describe('a failed connection', () => {
+  it('names the crash of its peer, and is reset only once', () => {
+    const run = [
+      propose(prepare),
+      ...reboot('n2'),
+      deliver(prepare, reset, reset),
+      deliver(reset),
+      deliver(reset),
+    ];
+    expect(bodyOf(run).slice(2)).toEqual([
+      '4. deliver n1 -> n2: prepare (sent in step 1; rejected; n2 crashed in step 2)',
+      '5. deliver n2 -> n1: connection reset (n2 crashed in step 2)',
+    ]);
+  });
+
+  it('blames no crash from before the connect or after the refusal', () => {
+    const refuse = listener.control('refuse');
+    const run = [
+      ...reboot('n2'),
+      propose(connect),
+      deliver(connect, refuse),
+      crash('n2'),
+      deliver(refuse),
+    ];
+    expect(bodyOf(run).at(-1)).toBe('6. deliver n2 -> n1: connection refused (sent in step 4)');
+  });
+
+  it.each([
+    ['has hung up', [propose(dialer.end(1))], '2 3'],
+    ['has crashed', reboot('n1'), '2 3 4'],
+    ['has only shut down its writes', [propose(dialer.end(1, 'shutdown'))], '2 3 4'],
+  ])('is reset in view only if the caller still reads: it %s', (_, steps, numbers) => {
+    expect(numbersOf([propose(prepare), deliver(prepare, reset), ...steps, deliver(reset)])).toBe(
+      numbers,
+    );
+  });
+
+  it('is not failed by an acknowledgement', () => {
+    const ack = listener.control('ack');
+    expect(numbersOf([propose(prepare), deliver(prepare, ack), deliver(ack)])).toBe('2');
+  });
+
+  it('names no crash of a peer that was already down', () => {
+    const [down, up] = reboot('n2') as [Step, Step];
+    const run = [down, propose(prepare), fire('a'), up, deliver(prepare, reset), deliver(reset)];
+    expect(bodyOf(run).at(-1)).toBe('6. deliver n2 -> n1: connection reset');
+  });
+
+  it('shows a close in place of a reply, but not one after it', () => {
+    const [early, late] = [listener.end(0), listener.end(1)];
+    expect(bodyOf([propose(prepare), deliver(prepare, early), deliver(early)]).at(-1)).toBe(
+      '3. deliver n2 -> n1: closed without a reply',
+    );
+    const answered = [
+      propose(prepare),
+      deliver(prepare, promise, late),
+      deliver(promise),
+      deliver(late),
+    ];
+    expect(numbersOf(answered)).toBe('2-3');
+  });
+});
