@@ -72,8 +72,16 @@ export class Terms {
     return `export capabilities with ${name}: true${duty === undefined ? '' : `, and ${duty}`}`;
   }
 
+  /** How a program's adapter forces restarts, and how it ends them. */
+  get restartOptions(): { readonly always: string; readonly never: string } {
+    return this.hello.implementation.language === 'Go'
+      ? { always: 'Recovers: true', never: 'StoresNothing: true' }
+      : { always: '"caps": {"crash": True}', never: '"caps": {"crash": False}' };
+  }
+
   /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */
   get untestedRestarts(): string {
+    if (this.hello.caps?.mayStoreNothing === true) return 'restarts (the program writes no file)';
     if (this.hello.caps?.sockets === true)
       return 'restarts (the adapter says that the program stores nothing)';
     return `restarts (${this.enable('crash')}${this.noun === 'module' ? '' : ' or caps.restart'})`;

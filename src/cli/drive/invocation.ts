@@ -4,7 +4,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { DriveInvocation } from '../../report/text/drive-layout.js';
 
 /** The options that affect how the adapter runs or is judged, whichever tests are selected. */
-const ADAPTER_OPTIONS = ['strict', 'seed', 'timeout', 'startTimeout', 'module'];
+const ADAPTER_OPTIONS = ['strict', 'seed', 'timeout', 'startTimeout', 'module', 'program'];
 
 /** The options that affect only the output, or that a report adds itself. */
 const OMITTED_OPTIONS = [

@@ -6,7 +6,9 @@ import { exceptionsIn } from '../../check/precheck/precheck.js';
 import type { DrivenCluster } from './cluster.js';
 import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from './coverage.js';
 import type { PhaseEnding } from './liveness/ending.js';
+import { withoutValues } from './node-failure.js';
 import { showsOutcome } from './outcomes.js';
+import type { RunToUncaught } from './uncaught.js';
 
 const ZERO_COUNTS = {
   /** The log lines that nodes have reported as lost. */
@@ -34,6 +36,8 @@ export interface RunStatistics extends Record<CountName, number> {
   /** The nodes that have ever promised or voted, and those that have reported a result. */
   readonly voters: Set<string>;
   readonly learners: Set<string>;
+  /** The first run to each distinct exception that a program has outlived. */
+  readonly uncaught: Map<string, RunToUncaught>;
   /** True once any node has decided a value. */
   hasDecided: boolean;
   /** That of the first run to have one. */
@@ -49,6 +53,7 @@ export const createStatistics = (): RunStatistics => ({
   unjudgedEvents: new Map(),
   voters: new Set(),
   learners: new Set(),
+  uncaught: new Map(),
   hasDecided: false,
   doubtfulSkip: undefined,
   reached: NO_COVERAGE,
@@ -86,6 +91,14 @@ export function addRoles({ voters, learners }: RunStatistics, cluster: DrivenClu
     else if (cluster.profile.completionKinds.includes(kind)) learners.add(at);
 }
 
+const MAX_UNCAUGHT = 10;
+
+export function addUncaught({ uncaught }: RunStatistics, run: RunToUncaught): void {
+  const signature = withoutValues(run.message.split('\n', 1)[0]!);
+  if (!uncaught.has(signature) && uncaught.size < MAX_UNCAUGHT)
+    uncaught.set(signature, { ...run, actions: [...run.actions] });
+}
+
 /** Counts a liveness check of a search or a replay. */
 export function addCheck(total: RunStatistics, result: PhaseEnding): void {
   if (result.kind !== 'not run') total.livenessPhaseCount++;
@@ -109,6 +122,7 @@ export function addStatistics(total: RunStatistics, more: RunStatistics): void {
   for (const [key, events] of more.unjudgedEvents) total.unjudgedEvents.set(key, events);
   for (const node of more.voters) total.voters.add(node);
   for (const node of more.learners) total.learners.add(node);
+  for (const run of more.uncaught.values()) addUncaught(total, run);
   total.hasDecided ||= more.hasDecided;
   total.doubtfulSkip ??= more.doubtfulSkip;
   total.reached = mergeCoverage(total.reached, more.reached);

@@ -25,6 +25,7 @@ export const describeGuarantees = ({
 export function listAssumptions(harness: ClusterHarness, verdict: Verdict): string[] {
   const terms = new Terms(harness.hosts.hello);
   return [
+    ...(harness.options.program?.buildWarnings ?? []),
     ...(harness.hosts.hello.caps?.confined === false ? [UNCONFINED] : []),
     ...describeGuarantees(harness).map(
       (guarantee) =>

@@ -62,7 +62,7 @@ export function describeBounds(
     crashes,
     seed,
     ...(hosts.hello.clocks && { drift: hosts.hello.clocks.drift }),
-    restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
+    restarts: !harness.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
     ...(replayed === undefined &&
       !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.statistics.crashCount }),
     systematic: systematicResult && {

@@ -109,6 +109,8 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
   readonly output?: readonly string[];
+  /** For a stall: what the nodes do instead. */
+  readonly reason?: string;
   /** For a cluster that completes requests: the replica that does not catch up. */
   readonly laggard?: Laggard;
   /** The last distinct actions of a failed liveness check, or the messages that a laggard keeps exchanging. */
@@ -211,6 +213,7 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       severity: 'liveness',
       verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
       at: node,
+      reason,
       lastActions: lastDistinctActions(performedActions.slice(actions.length - 1)),
       because: [],
       check: [],
@@ -267,7 +270,10 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       ({ blocked: _, ...violation }) => violation,
     ),
     citedEvents: [...new Set(eventsCitedBy(result))],
-    check: describeCheck(adapterResult),
+    // A program's report lists the rules that lack events only with --verbose.
+    check: describeCheck(
+      harness.options.program ? { ...adapterResult, lacking: [] } : adapterResult,
+    ),
     // The detailed evidence gives advice on log files, which an adapter does not have.
     verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
   };

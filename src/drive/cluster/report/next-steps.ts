@@ -35,6 +35,10 @@ const LOAD_ADVICE =
   'While clients kept sending, no reachable node sent a message to another. Look for a timer that ' +
   'each request restarts, such as the election timeout, in the node or the code that wraps it.';
 
+const DUEL_ADVICE =
+  'If the last messages show ever higher ballots, the proposers duel. Let each wait for a random ' +
+  'time that grows with every attempt.';
+
 const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
   ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule) &&
   !events.some(({ event }) => event.kind === 'accepted');
@@ -134,6 +138,7 @@ function suggestNextSteps(
         ? LOAD_ADVICE
         : stuckNode.property.advice(isIdle && actions.length === 1, new Terms(hello)),
       down.some((node) => !harness.layout.votes(node)) && ROLE_OUTAGE_ADVICE,
+      !isIdle && hello.caps?.sockets === true && DUEL_ADVICE,
       !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
       ...adviseRealTimers(hello),
     ].filter((advice) => advice !== false);

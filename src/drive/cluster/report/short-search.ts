@@ -11,12 +11,12 @@ export const ENOUGH_RUNS = 300;
 export const SHORT_SEARCH = '; so short a search misses many bugs';
 
 export function isShortPass(
-  { harness, failures, replayed, shardCount = 1 }: ClusterSuiteResults,
+  { harness, failures, replayed, shardCount = 1, isSingleRun }: ClusterSuiteResults,
   { simulatedRuns }: ClusterCoverage,
   verdict: Verdict,
 ): boolean {
-  if (verdict !== 'conforms' || replayed !== undefined) return false;
-  if (simulatedRuns * shardCount >= ENOUGH_RUNS) return false;
+  if (verdict !== 'conforms' || replayed !== undefined || isSingleRun === true) return false;
+  if (simulatedRuns >= Math.floor(ENOUGH_RUNS / shardCount)) return false;
   return (
     harness.hosts.caps.sockets === true || comparesOnlyDecisions(summarizeRules(harness, failures))
   );

@@ -27,6 +27,8 @@ export interface ClusterSuiteResults {
   readonly requiredRuns?: number;
   /** The number of jobs among which the simulated runs are divided. */
   readonly shardCount?: number | undefined;
+  /** True if the user has asked for one simulated run by its number. */
+  readonly isSingleRun?: boolean;
   /** True if the user has limited the actions of a simulated run. */
   readonly hasShortRuns?: boolean;
   /** Present if a liveness phase was cut off and never finished. */

@@ -114,6 +114,7 @@ function summarize(
       return replayed === undefined
         ? 'the cluster has no violations in the tested schedules' +
             (!harness.hosts.hello.outcomesOnly &&
+            harness.options.program === undefined &&
             comparesOnlyDecisions(summarizeRules(harness, failures))
               ? ONLY_DECISIONS
               : '') +

@@ -8,6 +8,7 @@ import { Terms } from '../../terms.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { listUncheckedReads, listUncheckedValues } from '../event-advice.js';
 import { listUntestedByHost } from '../host-version.js';
+import { delegateTo } from '../hosts.js';
 import { LIVENESS_PROPERTIES } from '../liveness/properties.js';
 import { listUntestedParts } from '../simulation/parts/parts.js';
 import { countOutages, wasCutShort } from './assessment.js';
@@ -20,7 +21,7 @@ const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
   const { harness, replayed, coverage } = results;
   const { testedValues = [], refusals = [] } = coverage.values ?? {};
-  const { hello, canCrash } = harness.hosts;
+  const { hello } = harness.hosts;
   const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
     (kind) => hello.complete?.includes(kind) !== true,
   );
@@ -28,11 +29,15 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
   return [
     ...terms.listUntestedRoles('cluster'),
     FIXED_LIMITS.otherSchedules,
-    canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
+    harness.canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
     ...(hello.caps?.sockets === true
       ? ['races between threads, concurrent requests at one node, and missing syncs']
       : []),
-    ...listUntestedParts(harness.hosts, reached, replayed === undefined),
+    ...listUntestedParts(
+      { ...delegateTo(harness.hosts), canCrash: harness.canCrash },
+      reached,
+      replayed === undefined,
+    ),
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
     ...(incompleteKinds.length > 0 && !hello.outcomesOnly
       ? [

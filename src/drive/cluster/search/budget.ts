@@ -8,6 +8,8 @@ export const ROUND = { schedules: 20, runs: 100 };
 
 /** Enough to find most of the planted bugs on which the simulator was tuned. */
 export const MIN_RUNS = 600;
+/** A program's runs are slow, so it may pass after these, which the report calls a short search. */
+const MIN_PROGRAM_RUNS = 20;
 export const MIN_SCHEDULES = (MIN_RUNS / ROUND.runs) * ROUND.schedules;
 
 /** The default time after which a search ends once it has made the minimum of runs. */
@@ -18,6 +20,8 @@ export const DEFAULT_MAX_SECONDS = 1800;
 export const SEARCH_TIME_SHARE = 0.8;
 /** Runs beyond the minimum end sooner if liveness checks remain to be finished. */
 export const SUSPECTED_SEARCH_TIME_SHARE = 0.5;
+/** A program's stall waits longer, and must leave time for shrinking. */
+export const PROGRAM_TIME_SHARES = { suspectedSearch: 0.7, confirmation: 0.9 } as const;
 /** Until this share, the search pauses at once to examine a suspected stall. */
 export const EARLY_CONFIRMATION_TIME_SHARE = 0.25;
 
@@ -46,8 +50,8 @@ export function startBudget(
 }
 
 /** Returns the simulated runs that a pass needs, in all shards together. */
-export const requiredRunsOf = (plannedRuns = CLUSTER_DEFAULTS.runs): number =>
-  Math.min(MIN_RUNS, plannedRuns);
+export const requiredRunsOf = (plannedRuns = CLUSTER_DEFAULTS.runs, isProgram = false): number =>
+  Math.min(isProgram ? MIN_PROGRAM_RUNS : MIN_RUNS, plannedRuns);
 
 /** Says why a search that the clock ended cannot pass, or returns null if it made enough runs. */
 export const missingRuns = (performed: number, required: number): string | null =>

@@ -39,6 +39,8 @@ const SAMPLE_INTERVAL = 41;
 const MEASURING_MS = 500;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
 const MIN_MS_PER_WORKER = 2000;
+/** A program's worker must also start an adapter for each node. */
+const MIN_MS_PER_PROGRAM_WORKER = 15_000;
 
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
@@ -46,6 +48,8 @@ export class SimulatedRuns {
   /** This shard's part of the runs that a pass needs. */
   readonly requiredCount: number;
   performedCount = 0;
+  /** The number of the run that was performed last. */
+  latestRunNumber: number | undefined;
   /** A run that failed in a worker, but passed when the main thread repeated it. */
   unrepeatedRunNumber: number | null = null;
   private readonly shard: Shard;
@@ -63,7 +67,9 @@ export class SimulatedRuns {
     this.shard = split.shard ?? ONLY_SHARD;
     this.plannedCount = split.run === undefined ? runCountOf(this.shard, bounds.runs) : 1;
     this.requiredCount =
-      split.run === undefined ? runCountOf(this.shard, requiredRunsOf(bounds.runs)) : 0;
+      split.run === undefined
+        ? runCountOf(this.shard, requiredRunsOf(bounds.runs, harness.options.program !== undefined))
+        : 0;
   }
 
   /**
@@ -77,6 +83,8 @@ export class SimulatedRuns {
     const { harness } = this;
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
     const position = this.performedCount++;
+    const runNumber = this.split.run ?? runNumberAt(harness, this.shard, position);
+    this.latestRunNumber = runNumber;
     if (this.sharesWork) this.pool?.claimRuns();
     const result = await this.pool?.resultAt(position, harness.options.isLate);
     const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
@@ -88,7 +96,6 @@ export class SimulatedRuns {
         return null;
       }
     }
-    const runNumber = this.split.run ?? runNumberAt(harness, this.shard, position);
     let run = await simulate(runNumber);
     if (isUsable && result.failingSchedule !== null && classifyFailure(run) === null) {
       // Nodes that vary the order of their recipients repeat a schedule, but not a run number.
@@ -143,7 +150,8 @@ export class SimulatedRuns {
     const elapsedMs = performance.now() - this.startMs;
     if (elapsedMs < MEASURING_MS) return 1;
     const remainingMs = (elapsedMs / performedCount) * (plannedCount - performedCount);
-    return Math.min(availableParallelism(), Math.floor(remainingMs / MIN_MS_PER_WORKER));
+    const minMs = this.harness.options.program ? MIN_MS_PER_PROGRAM_WORKER : MIN_MS_PER_WORKER;
+    return Math.min(availableParallelism(), Math.floor(remainingMs / minMs));
   }
 }
 

@@ -3,9 +3,9 @@
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import type { TcpView } from '../cluster.js';
 import { ClusterHarness } from '../harness.js';
 import { createPlainNetwork } from '../search/plain-network.js';
-import type { TcpView } from '../segment.js';
 import { shapeIn } from './message-shape.js';
 import type { NodeStep } from './network.js';
 import { numberRun } from './run-id.js';

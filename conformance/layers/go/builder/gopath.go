@@ -17,15 +17,11 @@ func (b *programBuild) locateImports() error {
 	if module, _ := b.goCommand("env", "GOMOD").Output(); strings.HasSuffix(strings.TrimSpace(string(module)), "go.mod") {
 		return nil
 	}
-	project := filepath.Dir(b.home)
-	if !strings.HasPrefix(b.folder, project+"/") {
-		project = b.folder
-	}
 	// The imports of the project's own packages show where on GOPATH it belongs.
 	paths := []string{filepath.Join(b.scratch, "path")}
-	for _, imported := range importsWithin(project) {
+	for _, imported := range importsWithin(b.project) {
 		link := filepath.Join(paths[0], "src", imported)
-		if folder := findImported(imported, b.folder, project); folder != "" {
+		if folder := findImported(imported, b.folder, b.project); folder != "" {
 			if err := mirror(folder, link); err != nil {
 				return err
 			}

@@ -95,7 +95,8 @@ func (n *network) dial(ctx context.Context, local, remote endpoint) (*connection
 	}
 	n.dialCounts[peer]++
 	c := n.newConnection(connectionKey{peer, connectionID{n.host.incarnation, n.dialCounts[peer]}, true}, local, remote)
-	c.isDialing = n.silent[peer] || !n.listening[peer][remote.port()]
+	isOwnListener := peer == process.ID && n.bound.listenerAt(remote) != nil
+	c.isDialing = !isOwnListener && (n.silent[peer] || !n.listening[peer][remote.port()])
 	if n.silent[peer] {
 		c.quickRefusal = n.nextQuickRefusal()
 	}
@@ -124,6 +125,9 @@ func (n *network) nextQuickRefusal() time.Duration {
 
 func (n *network) receiveSegment(from string, received message) {
 	s := received.Segment
+	if from == process.ID && s.Connection[0] != n.host.incarnation {
+		return // Both ends have died in the crash.
+	}
 	key := connectionKey{from, s.Connection, !s.IsFromDialer}
 	c := n.connections[key]
 	if c == nil && s.To != nil {

@@ -11,7 +11,7 @@ import (
 // Hosted has the functions that package paxcheck supplies.
 var Hosted struct {
 	Main  func()
-	Panic func(cause any)
+	Panic func(cause any, isFatal bool)
 	Limit func(advice string)
 }
 

@@ -28,6 +28,10 @@ _FILE_ADVICE = (
 _file_errors: set[str] = set()
 
 
+class HiddenPackage(ModuleNotFoundError):
+    """A program that can do without the package catches this. Its text is the advice."""
+
+
 def note_file_error(error: OSError) -> None:
     _file_errors.add(str(error))
 
@@ -46,6 +50,8 @@ def advise_on_error(error: BaseException) -> str | None:
     causes, advice = [_DENIED, _MISSING], None
     for link in reversed(_list_chain(error)):
         text = f"{type(link).__name__}: {link}"
+        if isinstance(link, HiddenPackage):
+            return str(link)
         if _is_simulated(link) or _quotes_file_error(text):
             # A later error may quote this one.
             causes = [cause for cause in causes if cause not in text]

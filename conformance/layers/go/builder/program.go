@@ -1,16 +1,14 @@
 //go:build linux || darwin
 
-// This file adds the verb "program", which builds a program with its adapter and runs it:
+// This folder builds a program with its adapter, for `paxcheck drive --program`. An overlay adds
+// the adapter to its package, and puts simulated sockets into Go's library. No file changes.
 //
-//	go run ./repeatable program [-adapter adapter.go] [-o node] FOLDER
-//
-// With -o it only builds. An overlay adds the adapter to the package in FOLDER, and puts simulated
-// sockets into Go's library. No file of yours changes. Copy this folder unchanged.
+// paxcheck compiles these files with the cluster starter's repeatable/main.go, and runs the verb
+// "program". Each line of its standard output is a warning.
 
 package main
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -28,7 +26,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -36,63 +33,39 @@ const oldestVersion = "go1.26"
 
 func init() { verbs["program"] = runProgram }
 
-// programBuild collects the overlay for one program.
+// programBuild collects the overlay for one program. Its paths are absolute, and have no links.
 type programBuild struct {
-	tools        toolchain
-	home         string // the folder with host.go and layer
-	folder       string // the program's
-	scratch      string
-	interruption context.Context
-	texts        map[string]string // of the overlay's files, by path
-	environment  []string
+	layer, host, project, adapter, scratch, executable string
+	vets                                               bool
+
+	tools       toolchain
+	folder      string            // the adapter's
+	texts       map[string]string // of the overlay's files, by path
+	environment []string
 }
 
-func runProgram(arguments []string) error {
+func runProgram(arguments []string) (err error) {
+	b := &programBuild{}
 	flags := flag.NewFlagSet("program", flag.ExitOnError)
-	adapter := flags.String("adapter", "adapter.go", "the adapter's `file`")
-	output := flags.String("o", "", "only build the program, into this `file`")
-	if _ = flags.Parse(arguments); flags.NArg() != 1 {
-		return errors.New("Give the folder of your program's package, as in: go run ./repeatable program ../server")
-	}
-	tools, cache, err := findToolchain()
-	if err != nil {
+	flags.StringVar(&b.layer, "layer", "", "the folder with paxcheck and std")
+	flags.StringVar(&b.host, "host", "", "the cluster starter's host.go")
+	flags.StringVar(&b.project, "project", "", "the nodes' working folder, which holds the adapter's")
+	flags.StringVar(&b.adapter, "adapter", "", "the adapter's file")
+	flags.StringVar(&b.scratch, "scratch", "", "a folder that the caller removes")
+	flags.StringVar(&b.executable, "o", "", "the file to write")
+	flags.BoolVar(&b.vets, "vet", false, "also run go vet on the layer")
+	_ = flags.Parse(arguments)
+	if b.tools, _, err = findToolchain(); err != nil {
 		return err
 	}
-	if release, _, _ := strings.Cut(tools.GOVERSION, " "); version.IsValid(release) && version.Compare(release, oldestVersion) < 0 {
+	if release, _, _ := strings.Cut(b.tools.GOVERSION, " "); version.IsValid(release) && version.Compare(release, oldestVersion) < 0 {
 		return fmt.Errorf("Testing a program needs %s or later, but this is %s. Install a newer Go, or set GOTOOLCHAIN=%[1]s.0.", oldestVersion, release)
 	}
-	b := &programBuild{tools: tools}
-	if b.home, err = realPath("."); err != nil {
-		return err
-	}
-	if b.folder, err = realPath(flags.Arg(0)); err != nil {
-		return fmt.Errorf("Cannot find the program's folder: %w. The path is relative to %s.", err, b.home)
-	}
-	executable := filepath.Join(cache, fmt.Sprintf("program-%.8x", sha256.Sum256(fmt.Append(nil, b.home, b.folder, *adapter))))
-	if *output != "" {
-		if executable, err = filepath.Abs(*output); err != nil {
-			return err
-		}
-	}
-	err = withScratch(filepath.Join(filepath.Dir(cache), "builds"), func(interruption context.Context, scratch string) error {
-		b.interruption, b.scratch = interruption, scratch
-		return b.build(*adapter, executable)
-	})
-	if err != nil || *output != "" {
-		return err
-	}
-	return syscall.Exec(executable, []string{executable}, os.Environ())
+	b.folder = filepath.Dir(b.adapter)
+	return b.build()
 }
 
-func realPath(path string) (string, error) {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	return filepath.EvalSymlinks(path)
-}
-
-func (b *programBuild) build(adapter, executable string) (err error) {
+func (b *programBuild) build() (err error) {
 	if b.texts, err = b.tools.editedFiles(slices.Concat(edits, programEdits)); err == nil {
 		err = errors.Join(b.tools.addPrologues(b.texts), b.tools.addCallNames(b.texts))
 	}
@@ -106,7 +79,7 @@ func (b *programBuild) build(adapter, executable string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := b.addAdapter(adapter, program.Name); err != nil {
+	if err := b.addAdapter(program.Name); err != nil {
 		return err
 	}
 	b.replaceEmptyLoops(program.GoFiles)
@@ -118,16 +91,20 @@ func (b *programBuild) build(adapter, executable string) (err error) {
 	if err != nil {
 		return err
 	}
-	output, err := b.goCommand("build", "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-o", executable, target).CombinedOutput()
+	output, err := b.goCommand("build", "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-o", b.executable, target).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("Cannot build %s with %s (%w):\n%s", b.folder, adapter, err, b.withRealPaths(string(output)))
+		return errors.New(b.withRealPaths(string(output)))
+	}
+	if b.vets {
+		if output, err := b.goCommand("vet", "-overlay", overlay, "paxcheck").CombinedOutput(); err != nil {
+			return errors.New(b.withRealPaths(string(output)))
+		}
 	}
 	return nil
 }
 
 func (b *programBuild) goCommand(arguments ...string) *exec.Cmd {
-	command := exec.CommandContext(b.interruption, filepath.Join(b.tools.GOROOT, "bin", "go"), arguments...)
-	command.Cancel = func() error { return killWithCompilers(command.Process) }
+	command := exec.Command(filepath.Join(b.tools.GOROOT, "bin", "go"), arguments...)
 	command.Dir = b.folder
 	command.Env = slices.Concat(os.Environ(), b.environment,
 		[]string{"PWD=" + b.folder, "GOROOT=" + b.tools.GOROOT, "GOTMPDIR=" + b.scratch, "GOTOOLCHAIN=local", "CGO_ENABLED=0"})
@@ -139,7 +116,7 @@ var (
 	packageClause   = regexp.MustCompile(`(?m)^package \w+`)
 )
 
-// add puts a file into another package. Errors and stacks still name its own path and lines.
+// add puts a file into another package, on the same lines.
 func (b *programBuild) add(source, target, packageName string) error {
 	content, err := os.ReadFile(source)
 	if err != nil {
@@ -155,7 +132,7 @@ func (b *programBuild) add(source, target, packageName string) error {
 
 // addLayer makes the host and the layer a package of Go's library, which any module can import.
 func (b *programBuild) addLayer() error {
-	library, layer := filepath.Join(b.tools.GOROOT, "src"), filepath.Join(b.home, "layer")
+	library := filepath.Join(b.tools.GOROOT, "src")
 	entries, err := os.ReadDir(library)
 	roots := []string{"paxcheck"}
 	for _, entry := range entries {
@@ -165,19 +142,21 @@ func (b *programBuild) addLayer() error {
 	}
 	b.texts[filepath.Join(library, "runtime", "hosted_roots.go")] = fmt.Sprintf("package runtime\nvar standardRoots = %#v\n", roots)
 	b.texts[filepath.Join(library, "paxcheck", "folders.go")] = fmt.Sprintf(
-		"package paxcheck\nconst libraryFolder = %q\nvar sourceFolders = %#v\n", library+"/", []string{b.folder, filepath.Dir(b.home)})
+		"package paxcheck\nconst libraryFolder = %q\nvar sourceFolders = %#v\n", library+"/", []string{b.folder, b.project})
 	return errors.Join(err,
-		b.add(filepath.Join(b.home, "host.go"), filepath.Join(library, "paxcheck", "host.go"), "paxcheck"),
-		filepath.WalkDir(layer, func(path string, entry fs.DirEntry, err error) error {
-			if err != nil || filepath.Ext(path) != ".go" {
-				return err
-			}
-			importPath, isStandard := strings.CutPrefix(filepath.Dir(path), filepath.Join(layer, "std")+"/")
-			if !isStandard {
-				importPath = "paxcheck"
-			}
-			return b.add(path, filepath.Join(library, importPath, entry.Name()), filepath.Base(importPath))
-		}))
+		b.add(b.host, filepath.Join(library, "paxcheck", "host.go"), "paxcheck"),
+		b.addTree(filepath.Join(b.layer, "paxcheck"), filepath.Join(library, "paxcheck")),
+		b.addTree(filepath.Join(b.layer, "std"), library))
+}
+
+func (b *programBuild) addTree(source, target string) error {
+	return filepath.WalkDir(source, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".go" {
+			return err
+		}
+		added := target + strings.TrimPrefix(path, source)
+		return b.add(path, added, filepath.Base(filepath.Dir(added)))
+	})
 }
 
 type goPackage struct {
@@ -206,11 +185,11 @@ func (b *programBuild) describePackage() (program goPackage, err error) {
 			if program.Module == nil || program.Module.Main {
 				return program, errors.New(advice + ". Replace that part with Go for the test.")
 			}
-			fmt.Fprintf(os.Stderr, "%s, so it is built without.\n", advice)
+			fmt.Printf("%s, so it is built without.\n", advice)
 		}
 	}
 	if program.Name == "" && program.Error != nil {
-		return program, fmt.Errorf("%s. Give the folder of the package that starts a node.", program.Error.Err)
+		return program, fmt.Errorf("%s. Put the adapter into the folder of the package that starts a node.", program.Error.Err)
 	}
 	return program, nil
 }
@@ -226,12 +205,8 @@ import (
 func paxcheckEntry() { paxcheckMain() }
 `
 
-func (b *programBuild) addAdapter(adapter, packageName string) error {
-	adapter, err := filepath.Abs(adapter)
-	if err != nil {
-		return err
-	}
-	positions := token.NewFileSet()
+func (b *programBuild) addAdapter(packageName string) error {
+	adapter, positions := b.adapter, token.NewFileSet()
 	file, err := parser.ParseFile(positions, adapter, nil, 0)
 	if err != nil {
 		return err
@@ -239,6 +214,7 @@ func (b *programBuild) addAdapter(adapter, packageName string) error {
 	if file.Scope.Lookup("paxcheckMain") == nil {
 		return fmt.Errorf("%s has no function paxcheckMain. Add one that calls paxcheck.ServeProgram.", adapter)
 	}
+	b.texts[adapter] = "package " + packageName // It may lack the constraint that hides it.
 	for _, declaration := range file.Decls {
 		if group, isGroup := declaration.(*ast.GenDecl); isGroup && group.Tok == token.VAR {
 			return fmt.Errorf("%v: paxcheckMain runs before package variables are set, so declare this one inside it.",

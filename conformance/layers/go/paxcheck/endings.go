@@ -23,15 +23,13 @@ func freezeIfExited() {
 	}
 }
 
-func fail(message string) {
+// notePanic also hears of the runtime's errors from which an HTTP server recovers.
+func notePanic(cause any, isFatal bool) {
 	freezeIfExited()
-	host := process.host
-	host.output(func() { host.failure = cmp.Or(host.failure, message) })
-	freeze()
-}
-
-func failWithPanic(cause any) {
-	fail(fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack()))))
+	process.uncaught = fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack())))
+	if isFatal {
+		endProgram(fmt.Sprintf("the program has died of a panic: %v", cause))
+	}
 }
 
 func exit(status int) {
@@ -39,13 +37,17 @@ func exit(status int) {
 	process.console.add(runtime.TakePrinted())
 	if status != 0 {
 		printed := cmp.Or(process.console.unfinished, process.console.lastLine)
-		fail(fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
-			status, printed, programFrames(string(debug.Stack()))))
+		process.uncaught = fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
+			status, printed, programFrames(string(debug.Stack())))
 	}
+	endProgram("the program has exited.")
+}
+
+func endProgram(notice string) {
 	if process.console.unfinished != "" {
 		process.console.add("\n")
 	}
-	notify("the program has exited.")
+	notify(notice)
 	process.network.closeAll()
 	process.hasExited = true
 	process.clock.interrupt()

@@ -20,8 +20,9 @@ type client struct {
 	handler    uint64  // its goroutine
 	hasShown   bool    // whether the user has been told where that waits
 
-	// If OnRequest returns at once, the node may still be working. It has this long to decide.
-	patience  *time.Timer
+	// If OnRequest returns at once, the node may still be working. While its timers keep it busy,
+	// it has until then to decide, and twice as long after each request in vain.
+	deadline  time.Time
 	doublings int
 }
 
@@ -33,25 +34,30 @@ func (c *client) submit(request Request) {
 	c.waiting = &value
 	if !process.hasStarted {
 		notify("a request waits, because Start has not returned. Run a server's loop with `go`.")
-	} else if c.isHandling && c.patience == nil && !c.hasShown {
+	} else if c.isHandling && !c.isPatient() && !c.hasShown {
 		notify("further requests wait, because OnRequest has not returned from:\n" + framesOf(c.handler))
 		c.hasShown = true
 	}
 }
 
+// isPatient needs no timer of its own, which would make a node that has given up look busy.
+func (c *client) isPatient() bool {
+	next := time.Duration(runtime.NextTimer())
+	if len(process.network.touched) > 0 {
+		next = 0 // The timers of this step's segments are not set yet.
+	}
+	return next >= 0 && next < time.Until(c.deadline)
+}
+
 // passOnRequest reports whether the node has got a request.
 func (c *client) passOnRequest() bool {
-	if c.waiting == nil || c.isHandling || c.patience != nil || !process.hasStarted || process.hasExited {
+	if c.waiting == nil || c.isHandling || c.isPatient() || !process.hasStarted || process.hasExited {
 		return false
 	}
 	value, step := *c.waiting, process.clock.steps
 	c.waiting, c.isHandling = nil, true
-	c.patience = time.AfterFunc(firstPatience<<c.doublings, func() {
-		c.patience, c.doublings = nil, min(c.doublings+1, maxDoublings)
-		if c.waiting != nil {
-			process.clock.interrupt()
-		}
-	})
+	c.deadline = time.Now().Add(firstPatience << c.doublings)
+	c.doublings = min(c.doublings+1, maxDoublings)
 	go func() {
 		c.handler, c.hasShown = runtime.GoroutineID(), false
 		process.program.OnRequest(process, value)
@@ -70,9 +76,4 @@ func (c *client) isCalling() bool {
 }
 
 // noteDecision ends the wait for the latest request.
-func (c *client) noteDecision() {
-	if c.patience != nil {
-		c.patience.Stop()
-	}
-	c.patience, c.doublings = nil, 0
-}
+func (c *client) noteDecision() { c.deadline, c.doublings = time.Time{}, 0 }

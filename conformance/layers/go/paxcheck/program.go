@@ -1,7 +1,7 @@
 //go:build paxcheck
 
-// Package paxcheck runs a program that uses sockets, unedited, on the cluster host. Copy this folder
-// unchanged. The build in ../repeatable joins it with host.go, and adds both to Go's library.
+// Package paxcheck runs a program that uses sockets, unedited, on the cluster host.
+// ../builder joins it with the cluster starter's host.go, and adds both to Go's library.
 //
 // Goroutines take turns, and each runs until it blocks, so these files need no locks.
 package paxcheck
@@ -24,8 +24,9 @@ import (
 type Program struct {
 	Options
 
-	// StoresNothing says that a node cannot recover from a crash, so that none is restarted.
-	StoresNothing bool
+	// Nodes are restarted if they write a file. With StoresNothing they never are, and with
+	// Recovers always, as befits a node that gets its state back from its peers.
+	StoresNothing, Recovers bool
 
 	// Args returns os.Args[1:]. It runs before the program's packages are initialized.
 	Args func(node *Process) []string
@@ -66,7 +67,8 @@ type Process struct {
 
 	decisions             map[int]string // as JSON, by slot
 	hasStarted, hasExited bool
-	isObserving           bool // whether OnStep has yet to return
+	uncaught              string // why the program has died in this step
+	isObserving           bool   // whether OnStep has yet to return
 }
 
 // process is the only one in this process of the system.
@@ -101,6 +103,7 @@ func ServeProgram(program Program) {
 		options.Complete = []string{"decided"}
 	}
 	options.Caps = Fields{"sockets": true, "crash": !program.StoresNothing, "display": false, "syncs": false, "unsynced": false}
+	options.Caps["mayStoreNothing"] = !program.StoresNothing && !program.Recovers && program.Caps["crash"] == nil
 	maps.Copy(options.Caps, program.Caps)
 	options.Caps["cluster"], options.Caps["confined"] = false, isConfined()
 	options.Hello = Fields{"values": Fields{"kind": "word"}}
@@ -128,7 +131,7 @@ func newProcess(host *Host, program Program) *Process {
 		inherited = Decode[legacy](host.inherited)
 	}
 	p.network = newNetwork(host, inherited.Accepted)
-	runtime.Hosted.Panic, runtime.Hosted.Limit, syscall.Hosted.Exit = failWithPanic, stopAtLimit, exit
+	runtime.Hosted.Panic, runtime.Hosted.Limit, syscall.Hosted.Exit = notePanic, stopAtLimit, exit
 	syscall.Hosted.Print, syscall.Hosted.ReadInput = p.console.print, p.console.read
 	syscall.Hosted.Name, syscall.Hosted.ProcessID = p.ID, p.idAtStart(host.incarnation)
 	time.HostedReadings = inherited.ClockReadings
@@ -204,6 +207,14 @@ func (p *Process) finishStep(command *driverCommand) {
 	p.files.times.stamp()
 	p.clock.requestTick(p.host, command.Timer)
 	runtime.EndStep()
+}
+
+func (p *Process) appendFields(answer []byte) []byte {
+	if p.uncaught != "" {
+		answer = append(append(answer, `,"uncaught":`...), encodeJSON(p.uncaught)...)
+		p.uncaught = ""
+	}
+	return answer
 }
 
 // settle runs the handlers that are due, and whatever they cause.

@@ -1,0 +1,69 @@
+/** Builds a Go program with its adapter, in a temporary folder. */
+
+import { mkdirSync, readFileSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import { createBuildFolder } from '../../../drive/drive.js';
+import { packagePath } from '../../terminal/shipped.js';
+import {
+  type PreparedProgram,
+  type ProgramLanguage,
+  buildError,
+  runTool,
+  whileBuilding,
+} from './language.js';
+
+const LAYER = packagePath('conformance/layers/go');
+const HOST = packagePath('conformance/starters/cluster/go/paxoscluster');
+
+/** An older Go fetches this release, unless GOTOOLCHAIN forbids it. */
+const BUILDER_MODULE = 'module builder\n\ngo 1.26.0\n';
+
+const INSTALL_ADVICE = 'Install Go 1.26 or later from go.dev, and put it on the path.';
+
+/** Go compiles a package from one folder, and the installed package may be read-only. */
+function assembleBuilder(folder: string): void {
+  const sources = [
+    ...readdirSync(join(LAYER, 'builder')).map((name) => join(LAYER, 'builder', name)),
+    join(HOST, 'repeatable/main.go'),
+  ];
+  mkdirSync(folder);
+  for (const source of sources) writeFileSync(join(folder, basename(source)), readFileSync(source));
+  writeFileSync(join(folder, 'go.mod'), BUILDER_MODULE);
+}
+
+/** The nodes work in the current folder, unless the adapter lies elsewhere. */
+function projectOf(adapter: string): string {
+  const current = realpathSync('.');
+  return adapter.startsWith(current + sep) ? current : dirname(adapter);
+}
+
+/** `flags` go to conformance/layers/go/builder. Throws DriverError. */
+export async function buildGoProgram(
+  adapter: string,
+  project = projectOf(adapter),
+  flags: readonly string[] = [],
+): Promise<PreparedProgram> {
+  const scratch = createBuildFolder();
+  const [builder, executable] = [join(scratch, 'builder'), join(scratch, 'node')];
+  assembleBuilder(builder);
+  const paths = { layer: LAYER, host: join(HOST, 'host.go'), project, adapter, scratch };
+  const { hasSucceeded, stdout, stderr } = await runTool(
+    [
+      ...['go', 'run', '-C', builder, '-mod=mod', '-buildvcs=false', '.', 'program'],
+      ...Object.entries({ ...paths, o: executable }).map(([flag, path]) => `-${flag}=${path}`),
+      ...flags,
+    ],
+    INSTALL_ADVICE,
+  );
+  if (!hasSucceeded) throw buildError(stdout + stderr.replace(/^exit status \d+\n$/m, ''));
+  return { command: [executable], warnings: stdout.split('\n').filter((line) => line !== '') };
+}
+
+export const GO: ProgramLanguage = {
+  extension: '.go',
+  entry: 'ServeProgram',
+  prepare: (adapter, progress) =>
+    whileBuilding(buildGoProgram(adapter), (seconds) =>
+      progress(`building the program (${seconds} s); the first build takes about a minute`),
+    ),
+};

@@ -1,0 +1,64 @@
+/** What `--program` needs to know of a language, and how it runs that language's tools. */
+
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { DriverError, startProcessGroup } from '../../../drive/drive.js';
+
+export interface PreparedProgram {
+  readonly command: readonly string[];
+  /** What the build has left out, each as a sentence. */
+  readonly warnings: readonly string[];
+}
+
+export interface ProgramLanguage {
+  readonly extension: string;
+  /** The layer's function that every adapter calls. */
+  readonly entry: string;
+  /** `adapter` is a real path. Throws DriverError. */
+  prepare(adapter: string, progress: (text: string) => void): Promise<PreparedProgram>;
+}
+
+interface ToolResult {
+  readonly hasSucceeded: boolean;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a tool in a process group that ends with paxcheck. `advice` says how to install it. */
+export async function runTool(command: readonly string[], advice: string): Promise<ToolResult> {
+  const { child } = startProcessGroup(command, 'tool');
+  const output = Promise.all([text(child.stdout), text(child.stderr)]);
+  try {
+    const [[stdout, stderr]] = await Promise.all([output, once(child, 'exit')]);
+    return { hasSucceeded: child.exitCode === 0, stdout, stderr };
+  } catch {
+    throw new DriverError('ADAPTER_NOT_FOUND', `Cannot run ${command[0]!}`, {}, advice);
+  }
+}
+
+const PROGRESS_INTERVAL_MS = 500;
+
+/** Shows that a build goes on, since compilers print nothing. */
+export async function whileBuilding<Result>(
+  build: Promise<Result>,
+  showProgress: (seconds: number) => void,
+): Promise<Result> {
+  const startMs = performance.now();
+  const timer = setInterval(
+    () => showProgress(Math.round((performance.now() - startMs) / 1000)),
+    PROGRESS_INTERVAL_MS,
+  );
+  try {
+    return await build;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+export const buildError = (output: string): DriverError =>
+  new DriverError(
+    'ADAPTER_NOT_FOUND',
+    `The program cannot be built with its adapter:\n${output.trimEnd()}`,
+    {},
+    'Fix that, and run this command again.',
+  );

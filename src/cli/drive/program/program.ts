@@ -1,0 +1,44 @@
+/**
+ * `paxcheck drive --program`: joins a program's adapter with the layer for its language, which is in
+ * conformance/layers, and returns the command that then runs one node.
+ */
+
+import { realpathSync } from 'node:fs';
+import { extname } from 'node:path';
+import { UsageError } from '../../../base/usage-error.js';
+import { isFile } from '../../../inputs/paths.js';
+import { readTextFile } from '../../../trace/files/encoding.js';
+import { GO } from './go.js';
+import type { PreparedProgram, ProgramLanguage } from './language.js';
+import { PYTHON } from './python.js';
+
+const LANGUAGES: readonly ProgramLanguage[] = [PYTHON, GO];
+
+const MAX_ADAPTER_BYTES = 10_000_000;
+
+const GUIDE =
+  '"paxcheck init --template program" writes one, and docs/guides/programs.md explains it.';
+
+/** Throws UsageError if the file is no adapter, and DriverError if it cannot be built. */
+export function prepareProgram(
+  adapter: string,
+  progress: (text: string) => void = () => undefined,
+): Promise<PreparedProgram> {
+  if (process.platform === 'win32')
+    throw new UsageError('--program needs Linux or macOS.', 'Run this command in WSL.');
+  if (!isFile(adapter))
+    throw new UsageError(`There is no file ${adapter}.`, `Pass --program an adapter. ${GUIDE}`);
+  const language = LANGUAGES.find(({ extension }) => extension === extname(adapter).toLowerCase());
+  if (language === undefined)
+    throw new UsageError(
+      `The name ${adapter} does not end in ${LANGUAGES.map(({ extension }) => extension).join(' or ')}.`,
+      'For another language, connect the core of your program with "paxcheck init --template cluster".',
+    );
+  // The program itself would run outside the simulation, and could change real files.
+  if (!readTextFile(adapter, MAX_ADAPTER_BYTES).includes(language.entry))
+    throw new UsageError(
+      `${adapter} is no adapter, because it does not call ${language.entry}.`,
+      `An adapter is a short file that starts your program. ${GUIDE}`,
+    );
+  return language.prepare(realpathSync(adapter), progress);
+}

@@ -1,0 +1,58 @@
+/** Finds out whether a program stores anything, and so is meant to be restarted. */
+
+import { createHash } from 'node:crypto';
+import { closeSync, fstatSync, openSync, readSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { DrivenCluster } from '../cluster.js';
+import type { ClusterHarness } from '../harness.js';
+import type { TimerRoles } from '../timer-roles.js';
+import { serve } from './timer-probe.js';
+import { WatchedRun } from './watched-run.js';
+
+/** A database may map a sparse file of gigabytes, but it fills that from the front. */
+const COMPARED_BYTES = 1 << 20;
+
+/** A program may save its state on a timer. */
+const EFFORT_AFTER_DECISION = 100;
+
+/** Times would not do: a write through a mapping leaves them as they are. */
+function digestOf(path: string): string {
+  const descriptor = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(descriptor);
+    const front = Buffer.alloc(Math.min(size, COMPARED_BYTES));
+    readSync(descriptor, front);
+    return `${size} ${createHash('sha256').update(front).digest('hex')}`;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+const listFiles = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return listFiles(path);
+    return entry.isFile() ? [path] : [];
+  });
+
+function digestFiles(cluster: DrivenCluster): Map<string, string> {
+  const paths = cluster.nodes.flatMap((node) => listFiles(cluster.folderOf(node)).sort());
+  return new Map(paths.map((path) => [path, digestOf(path)]));
+}
+
+/**
+ * Returns the names of the files that the nodes write in a run without faults. What they write as
+ * they start does not count, since that may be the adapter's configuration or a process id.
+ */
+export async function watchFiles(harness: ClusterHarness, timers: TimerRoles): Promise<string[]> {
+  const cluster = await harness.createCluster();
+  const atStart = digestFiles(cluster);
+  const listWritten = (): string[] =>
+    [...digestFiles(cluster)]
+      .filter(([path, digest]) => atStart.get(path) !== digest)
+      .map(([path]) => basename(path));
+  const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
+  await serve(harness, run);
+  if (listWritten().length === 0) await run.runFor(EFFORT_AFTER_DECISION);
+  return [...new Set(listWritten())];
+}

@@ -1,0 +1,99 @@
+/** The three answers that follow the headline of a program's test: safety, progress and restarts. */
+
+import { plural } from '../../../base/base.js';
+import { joinWithAnd } from '../../../base/join-with-and.js';
+import { describeOutage } from '../liveness/properties.js';
+import { ASSERTION } from '../node-failure.js';
+import { describeScheduleFailure } from './failure-text.js';
+import type { ClusterFinding } from './finding.js';
+import type { ProgramFacts } from './program-facts.js';
+import type { ClusterReport } from './report.js';
+import { comparesOnlyDecisions } from './rules.js';
+
+const MAX_LISTED = 3;
+
+const shownRunOf = (finding: ClusterFinding): ClusterFinding => finding.shortRun ?? finding;
+
+const violatesRule = ({ rule, severity }: ClusterFinding): boolean =>
+  rule !== ASSERTION && severity !== 'liveness';
+
+/** Lists the numbers of the steps with this action. */
+const stepsThat = (kind: string, finding: ClusterFinding): number[] =>
+  shownRunOf(finding).actions.flatMap((action, index) => (action.do === kind ? [index + 1] : []));
+
+function describeFaults({ reached: { faults } }: ClusterReport): string {
+  const kinds = [faults.drops && 'lost', 'late', faults.duplicates && 'repeated'];
+  return `${joinWithAnd(kinds.filter((kind) => typeof kind === 'string'))} messages`;
+}
+
+function answerSafety(report: ClusterReport): string {
+  const { findings, reached, replay, rules, tested } = report;
+  const violation = findings.find(violatesRule);
+  if (violation !== undefined)
+    return (
+      (violation.verdict === 'unsafe' ? 'violated: ' : 'in doubt: ') +
+      describeScheduleFailure(shownRunOf(violation))
+    );
+  if (!tested) return 'not tested, because no node reported a decision';
+  const limit = comparesOnlyDecisions(rules) ? '; only decisions were compared' : '';
+  if (replay !== undefined) return `the nodes agreed in this schedule${limit}`;
+  if (reached.simulatedRuns === 0) return 'not tested, because the test ended before its search';
+  const doubt =
+    report.shortfall === undefined ? '' : ', which is too little evidence for an answer';
+  return `the nodes agreed in ${plural(reached.simulatedRuns, 'run')} with ${describeFaults(report)}${doubt}${limit}`;
+}
+
+function describeLosses(stall: ClusterFinding): string {
+  const steps = stepsThat('drop', stall);
+  if (steps.length === 0) return '';
+  const places = `${steps.length === 1 ? 'step' : 'steps'} ${joinWithAnd(steps.map(String))}`;
+  return ` after ${plural(steps.length, 'lost message')}${steps.length > MAX_LISTED ? '' : ` (${places})`}`;
+}
+
+function answerProgress(report: ClusterReport): string {
+  const { findings, reached, bounds, suspectedStalls } = report;
+  const stall = findings.find(({ severity }) => severity === 'liveness');
+  if (findings.some(({ verdict }) => verdict === 'unsafe') && stall === undefined)
+    return 'not judged, because safety comes first';
+  if (findings.some(({ rule }) => rule === ASSERTION))
+    return 'not judged, because the program has an uncaught error';
+  if (!report.tested) return 'no request was seen to complete';
+  if (stall !== undefined)
+    return `stuck${stall === findings[0] ? describeLosses(stall) : ''}${describeOutage(stall)}; ${stall.reason!}`;
+  if (suspectedStalls !== undefined)
+    return `unclear: the nodes were slow to recover in ${plural(suspectedStalls.runs, 'run')}, and time ran out before they proved stuck`;
+  if (bounds.quiet.steps === 0) return 'not tested, because of --liveness-steps 0';
+  return reached.livenessChecks === 0
+    ? 'not tested'
+    : `a request completed once the faults had ended, in ${plural(reached.livenessChecks, 'check')}`;
+}
+
+function answerRestarts(report: ClusterReport, facts: ProgramFacts): string {
+  const { findings, bounds, reached, replay } = report;
+  const { writtenFiles, restartOptions } = facts;
+  if (bounds.restarts === 'none')
+    return writtenFiles === undefined
+      ? `not tested, because the adapter says ${restartOptions.never}`
+      : `not tested, because the program writes no file; ${restartOptions.always} forces them`;
+  const [failure] = findings;
+  if (failure === undefined)
+    return reached.restarts > 0
+      ? `nodes were restarted ${plural(reached.restarts, 'time')}, and kept only their files`
+      : `none in ${replay === undefined ? 'these runs' : 'this schedule'}`;
+  const [step] = stepsThat('restart', failure);
+  if (step === undefined) return 'the failure occurs without any';
+  const reason =
+    writtenFiles === undefined
+      ? ''
+      : `, since the program writes ${joinWithAnd(writtenFiles.slice(0, MAX_LISTED))}`;
+  return `the failure follows one in step ${step}${reason}; if nodes are not meant to recover, ${restartOptions.never} ends them`;
+}
+
+export const listAnswers = (
+  report: ClusterReport,
+  facts: ProgramFacts,
+): (readonly [label: string, text: string])[] => [
+  ['Safety', answerSafety(report)],
+  ['Progress', answerProgress(report)],
+  ['Restarts', answerRestarts(report, facts)],
+];
