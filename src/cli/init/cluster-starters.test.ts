@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -59,51 +59,4 @@ it('adds no second top-level package to a Python package', async () => {
   const { next } = await initProject({ dir, what: 'cluster', platform: 'linux' });
   expect(existsSync(join(dir, 'paxos-cluster/paxos_host.py'))).toBe(true);
   expect(next.at(-1)).toBe('python3 -m pytest paxos-cluster');
-});
-
-it.each([
-  ['python', 'paxos-program', ['paxos_host.py', 'paxos_program/__init__.py']],
-  ['go', 'paxosprogram', ['host.go', 'repeatable/main.go', 'go.mod']],
-])('puts the %s host beside the test of a program', async (language, folder, files) => {
-  const dir = createProject({});
-  const options = { dir, language, what: 'program', platform: 'linux' } as const;
-  const { written, next } = await initProject({ ...options, ci: 'none' });
-  for (const file of files) expect(written).toContain(join(dir, folder, file));
-  expect(written.filter((path) => !path.startsWith(join(dir, folder)))).toEqual([]);
-  expect(next.at(-1)).toContain(folder);
-  expect(next.join()).not.toContain('go mod');
-  const { gitlab } = await initProject({ ...options, ci: 'gitlab' });
-  expect(gitlab).toContain('paxos-failure');
-});
-
-it.each(['python', 'go'])('names changed %s sockets, but no changed adapter', async (language) => {
-  const dir = createProject({});
-  const options = { dir, language, what: 'program', ci: 'none', platform: 'linux' } as const;
-  const { written } = await initProject(options);
-  const ownFiles = written.filter((path) =>
-    /adapter|sample|test|go\.mod/.test(path.slice(dir.length)),
-  );
-  for (const path of written) appendFileSync(path, 'mine\n');
-  const { differing } = await initProject(options);
-  expect(differing.map(({ path }) => path)).toEqual(
-    written.filter((path) => !ownFiles.includes(path)),
-  );
-});
-
-it('asks for no newer go.mod to test a program', async () => {
-  const dir = createProject({ 'go.mod': 'module m\ngo 1.12\n' });
-  const { setup } = await initProject({ dir, what: 'program', platform: 'linux' });
-  expect(setup).toEqual(['The test needs Go 1.26 or later.']);
-});
-
-it.each([
-  [{ language: 'python', platform: 'win32' }, 'needs Linux or macOS'],
-  [{ language: 'c', platform: 'linux' }, 'It exists for python, go'],
-])('refuses the test of a program for %j', async (options, message) => {
-  await expect(
-    initProject({ ...options, dir: createProject({}), what: 'program' }),
-  ).rejects.toMatchObject({
-    message: expect.stringContaining(message),
-    hint: expect.stringContaining('--template cluster'),
-  });
 });

@@ -1,7 +1,6 @@
 /** The cluster tests of each language: what they depend on, and how to run them. */
 
 import { packagePath } from '../terminal/shipped.js';
-import { isLibraryTemplate } from './library-files.js';
 import { packageManagerOf } from './package-manager.js';
 import {
   dependenciesOf,
@@ -16,7 +15,7 @@ import { installPytest, installSerdeJson, type Starter } from './starter.js';
  * Each language's folder has the layout that its files get in the project. A single leading
  * underscore is dropped: it keeps a project's tools from finding the file in node_modules.
  */
-function filesUnder(source: string): Starter['files'] {
+export function filesUnder(source: string): Starter['files'] {
   const folder = packagePath(`conformance/${source}`);
   return listProjectFiles(folder)
     .map((path) => posixPathBetween(folder, path))
@@ -26,14 +25,6 @@ function filesUnder(source: string): Starter['files'] {
 
 const clusterFiles = (language: string): Starter['files'] =>
   filesUnder(`starters/cluster/${language}`);
-
-/** A program's simulated sockets lie on top of the cluster host, which is copied beside them. */
-const programFiles = (language: string, targetFolder: string): Starter['files'] => [
-  ...filesUnder(`starters/program/${language}`),
-  ...clusterFiles(language)
-    .filter(([source]) => isLibraryTemplate(source))
-    .map(([source, target]) => [source, target.replace(/^[^/]+/, targetFolder)] as const),
-];
 
 export const pythonCluster = (folder: string): Starter => ({
   files: clusterFiles('python'),
@@ -47,18 +38,6 @@ export const goCluster = (): Starter => ({
   goToolchain: 'go1.25.0',
   // Go's test cache does not notice a new version of paxcheck. -v shows a passing report.
   run: ['go test -v -count=1 ./paxoscluster'],
-});
-
-export const pythonProgram = (folder: string): Starter => ({
-  files: programFiles('python', 'paxos-program'),
-  install: installPytest(folder),
-  run: ['python3 -m pytest paxos-program'],
-});
-
-export const goProgram = (): Starter => ({
-  files: programFiles('go', 'paxosprogram'),
-  goToolchain: 'go1.26.0',
-  run: ['go test -C paxosprogram -v -count=1 -timeout=0 .'],
 });
 
 export const rustCluster = (folder: string): Starter => ({

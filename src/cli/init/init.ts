@@ -60,8 +60,8 @@ const HELP: HelpPage = {
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
     'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
-    'The "program" template runs a Python or Go program unedited in that simulator, with its ' +
-      'sockets and threads. It needs Linux or macOS.',
+    'The "program" template is an adapter, a sample and a test for "paxcheck drive --program", ' +
+      'which runs a Python or Go program unedited in that simulator. It needs Linux or macOS.',
     'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
       'it, delete that file and run init again.',
     '--ci github adds a file to .github/workflows, and --ci gitlab prints a job. With the "logs" ' +
@@ -208,7 +208,6 @@ export async function initProject(
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),
-      ...(starter.install ?? []).map((line) => localCommand(line, platform)),
       ...listRunCommands(starter, what, dir, platform),
     ],
     ...(ciService === 'gitlab' && job !== undefined && { gitlab: job }),
@@ -229,18 +228,22 @@ function selectStarter(language: string, kind: StarterKind, folder: string): Sta
 
 /** Returns the commands that run the sample, from the project's folder. */
 function listRunCommands(
-  { run }: Starter,
+  { firstCommand, install = [], run }: Starter,
   kind: StarterKind,
   folder: string,
   platform: string,
 ): string[] {
   const { command, isInstalled } = paxcheckCommandFor(folder);
-  return [
-    ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command, platform)] : []),
-    ...run
+  const toLocal = (lines: readonly string[]): string[] =>
+    lines
       .map((line) => localCommand(line, platform))
       .map((line) => withLocalLoader(line.replace(/^paxcheck(?= )/, () => command)))
-      .map((line) => protectSeparators(line, platform)),
+      .map((line) => protectSeparators(line, platform));
+  return [
+    ...toLocal(firstCommand === undefined ? [] : [firstCommand]),
+    ...install.map((line) => localCommand(line, platform)),
+    ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command, platform)] : []),
+    ...toLocal(run),
   ];
 }
 
@@ -252,7 +255,7 @@ const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
     "Replace that node with your own, as paxcheck's docs/guides/fault-injection.md describes.\n" +
     'To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.',
   program:
-    'The test runs a sample program on simulated sockets, and passes.\n' +
+    '"paxcheck drive --program" runs the sample on simulated sockets, and passes. The test does the same.\n' +
     "Point the adapter at your own program, as paxcheck's docs/guides/programs.md describes.",
 };
 

@@ -5,12 +5,11 @@
 
 /** These match a template's path under `conformance`. */
 const HOST = /^starters\/cluster\/.*(host|tasks|repeatable\/main)\.\w+$/i;
-const SOCKET_LAYER = /^starters\/program\/.*\/(paxos_program|layer|repeatable)\//;
 const TRACE_LOGGER = /^starters\/(?!.*\/tests\/).*trace\.\w+$/i;
 const VECTOR_RUNNER = /^vectors\/.*(runner|vector_?file)\.\w+$/i;
 
 export const isLibraryTemplate = (sourcePath: string): boolean =>
-  [HOST, SOCKET_LAYER, TRACE_LOGGER, VECTOR_RUNNER].some((pattern) => pattern.test(sourcePath));
+  [HOST, TRACE_LOGGER, VECTOR_RUNNER].some((pattern) => pattern.test(sourcePath));
 
 /** Only hosts carry a version, so the reason for any other file's difference is `unknown`. */
 type Reason = 'older' | 'newer' | 'edited' | 'unknown';

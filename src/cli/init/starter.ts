@@ -17,9 +17,11 @@ export interface Starter {
    * invocation.
    */
   readonly run: readonly string[];
+  /** Shows the result without a test runner. It is suggested before `run`, and CI leaves it out. */
+  readonly firstCommand?: string;
   /** Shell commands that add the dependencies that the project lacks. */
   readonly install?: readonly string[];
-  /** Changes to the project's build that the user must make by hand. */
+  /** Changes to the project that the user must make by hand. */
   readonly setup?: readonly string[];
   /** The oldest Go that can run the test, if go.mod may name an older one. */
   readonly goToolchain?: string;

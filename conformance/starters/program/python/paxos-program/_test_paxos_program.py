@@ -18,14 +18,15 @@ SCHEDULES = sorted(PROJECT.glob("paxos-schedules/[!.]*.json"))
 
 def drive(capsys: pytest.CaptureFixture[str], *options: str) -> None:
     paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
-    # Without this variable, the adapter has to start Python a second time.
-    command = ["env", "PYTHONHASHSEED=0", sys.executable, str(ADAPTER)]
-    arguments = shlex.join([*options, "--", *command])
+    arguments = shlex.join(["--program", str(ADAPTER), "--strict", *options])
+    # The program runs on the first python3 of the path, which should be pytest's.
+    path = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
     with capsys.disabled():  # progress and errors appear on stderr at once
         result = subprocess.run(
-            f"{paxcheck} drive --role cluster --strict {arguments}",
+            f"{paxcheck} drive {arguments}",
             shell=True,
             cwd=PROJECT,
+            env=os.environ | {"PATH": path},
             stdout=subprocess.PIPE,
             encoding="utf-8",
             check=False,
@@ -43,6 +44,5 @@ def test_saved_schedule(schedule: Path, capsys: pytest.CaptureFixture[str]) -> N
 
 
 def test_program_under_faults(capsys: pytest.CaptureFixture[str]) -> None:
-    drive(
-        capsys, "--random-runs=600", "--max-schedules=120", "--save=paxos-failure.json"
-    )
+    # If your program has a fixed number of nodes, add "--nodes" and that number.
+    drive(capsys, "--random-runs", "600", "--save", "paxos-failure.json")

@@ -1,6 +1,6 @@
 //go:build paxcheck
 
-// The build adds this file to your program's package, so it can use whatever that declares.
+// Move this file into the package that starts your node. It can use whatever that declares.
 package sample
 
 import "paxcheck"
@@ -9,8 +9,7 @@ import "paxcheck"
 func paxcheckMain() {
 	var px *Paxos
 	paxcheck.ServeProgram(paxcheck.Program{
-		Options:       paxcheck.Options{Name: "paxos-program"},
-		StoresNothing: true, // Remove this line to test restarts.
+		Options: paxcheck.Options{Name: "paxos-program"},
 
 		// Without Start, main runs, with the arguments of Args. If your addresses are not n1:8500,
 		// n2:8500 and so on, say in NodeOf whose they are.

@@ -1,0 +1,80 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { packagePath } from '../terminal/shipped.js';
+import { initProject } from './init.js';
+import { createProject } from './testing/projects.js';
+
+const PROGRAM = { what: 'program', ci: 'none', platform: 'linux' } as const;
+
+describe.each([
+  {
+    language: 'python',
+    folder: 'paxos-program',
+    files: ['paxos_adapter.py', 'sample_node.py', 'test_paxos_program.py'],
+    api: 'conformance/layers/python',
+    source: 'node.py',
+    copy: ['paxos_program/__init__.py', 'paxos_host.py', 'test_paxos_program.py'],
+  },
+  {
+    language: 'go',
+    folder: 'paxosprogram',
+    files: ['sample/adapter.go', 'sample/paxos.go', 'program_test.go', 'go.mod'],
+    api: 'conformance/layers/go/paxcheck/program.go',
+    source: 'node.go',
+    copy: ['layer/link.go', 'repeatable/main.go', 'host.go', 'adapter.go', 'program_test.go'],
+  },
+])('the test of a $language program', ({ language, folder, files, api, source, copy }) => {
+  it('is an adapter, a sample and a test', async () => {
+    const dir = createProject({});
+    const { written, setup } = await initProject({ ...PROGRAM, dir, language });
+    expect(written.toSorted()).toEqual(files.map((file) => join(dir, folder, file)).sort());
+    expect(setup).toEqual([
+      expect.stringContaining(packagePath(api)),
+      expect.stringContaining('The test needs'),
+    ]);
+  });
+
+  it('suggests --program before the test, which alone runs in CI', async () => {
+    const installed = `node_modules/paxcheck/${api}`;
+    const dir = createProject({ 'node_modules/.bin/paxcheck': '', [installed]: '' });
+    const { next, setup } = await initProject({ ...PROGRAM, dir, language });
+    expect(next[1]).toBe(`npx paxcheck drive --program ${folder}/${files[0]!}`);
+    expect(next.at(-1)).toContain(folder);
+    expect(next.join()).not.toContain('go mod');
+    expect(setup[0]!.split(/\s/)).toContain(`${installed}.`);
+    const { gitlab } = await initProject({ ...PROGRAM, dir, language, ci: 'gitlab' });
+    expect(gitlab).toContain('paxos-failure');
+    expect(gitlab).not.toContain('--program');
+  });
+
+  it('keeps a copied layer, and names all that can be deleted', async () => {
+    const paths = copy.map((file) => `${folder}/${file}`);
+    const dir = createProject(Object.fromEntries([source, ...paths].map((path) => [path, 'old'])));
+    const { setup, differing } = await initProject({ ...PROGRAM, dir });
+    expect(setup[0]).toMatch(/outdated copy.*You can delete it/s);
+    for (const file of copy) expect(setup[0]).toContain(`${folder}/${file.split('/')[0]!}`);
+    for (const path of paths) expect(readFileSync(join(dir, path), 'utf8')).toBe('old');
+    expect(differing).toEqual([]);
+    // The copy is not taken for the user's code, which a subfolder's go.mod would build.
+    expect(await initProject({ ...PROGRAM, dir })).toMatchObject({ language, written: [] });
+  });
+});
+
+it('asks for no newer go.mod to test a program', async () => {
+  const dir = createProject({ 'go.mod': 'module m\ngo 1.12\n' });
+  const { setup } = await initProject({ ...PROGRAM, dir });
+  expect(setup.slice(1)).toEqual(['The test needs Go 1.26 or later.']);
+});
+
+it.each([
+  [{ language: 'python', platform: 'win32' }, 'needs Linux or macOS'],
+  [{ language: 'c', platform: 'linux' }, 'It exists for python, go'],
+])('refuses the test of a program for %j', async (options, message) => {
+  await expect(
+    initProject({ ...options, dir: createProject({}), what: 'program' }),
+  ).rejects.toMatchObject({
+    message: expect.stringContaining(message),
+    hint: expect.stringContaining('--template cluster'),
+  });
+});
