@@ -49,6 +49,9 @@ describe('merging the shards of a cluster search', () => {
   it('says if the shards of a short search stay short together', () => {
     const short = { shortSearch: true };
     expect(merge(job('1/2', short), job('2/2', short)).summary).toContain('so short a search');
+    expect(describeMergedDrive(merge(job('1/2', short), job('2/2', short)))).toContain(
+      'Longer:    repeat the shards with --random-runs 600',
+    );
     expect(merge(job('1/2'), job('2/2')).summary).not.toContain('so short');
     const reached = { ...NO_COVERAGE, simulatedRuns: 290, simulatedEvidenceRuns: 200 };
     expect(merge(job('1/2', short), job('2/2', { reached })).summary).not.toContain('so short');

@@ -6,9 +6,8 @@ import { exceptionsIn } from '../../check/precheck/precheck.js';
 import type { DrivenCluster } from './cluster.js';
 import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from './coverage.js';
 import type { PhaseEnding } from './liveness/ending.js';
-import { withoutValues } from './node-failure.js';
 import { showsOutcome } from './outcomes.js';
-import type { RunToUncaught } from './uncaught.js';
+import { type RunToUncaught, signatureOfUncaught } from './uncaught.js';
 
 const ZERO_COUNTS = {
   /** The log lines that nodes have reported as lost. */
@@ -94,7 +93,7 @@ export function addRoles({ voters, learners }: RunStatistics, cluster: DrivenClu
 const MAX_UNCAUGHT = 10;
 
 export function addUncaught({ uncaught }: RunStatistics, run: RunToUncaught): void {
-  const signature = withoutValues(run.message.split('\n', 1)[0]!);
+  const signature = signatureOfUncaught(run.message);
   if (!uncaught.has(signature) && uncaught.size < MAX_UNCAUGHT)
     uncaught.set(signature, { ...run, actions: [...run.actions] });
 }

@@ -5,6 +5,7 @@
 
 import type { NodeAction, RunSetup } from '../../schedule/schedule.js';
 import { DriverError } from '../adapter/error.js';
+import { withoutValues } from './node-failure.js';
 
 export interface Uncaught {
   readonly node: string;
@@ -19,6 +20,10 @@ export interface RunToUncaught extends Uncaught {
   readonly actions: readonly NodeAction[];
   readonly setup: RunSetup;
 }
+
+/** Tells one exception from another, whatever values it names. */
+export const signatureOfUncaught = (message: string): string =>
+  withoutValues(message.split('\n', 1)[0]!);
 
 /** Unlike other errors, this one leaves the adapter's process usable. */
 export class UncaughtError extends DriverError {

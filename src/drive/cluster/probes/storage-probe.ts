@@ -1,7 +1,7 @@
 /** Finds out whether a program stores anything, and so is meant to be restarted. */
 
 import { createHash } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync, readdirSync } from 'node:fs';
+import { closeSync, fstatSync, lstatSync, openSync, readSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness } from '../harness.js';
@@ -28,17 +28,20 @@ function digestOf(path: string): string {
   }
 }
 
-const listFiles = (folder: string): string[] =>
-  readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return listFiles(path);
-    return entry.isFile() ? [path] : [];
-  });
-
-function digestFiles(cluster: DrivenCluster): Map<string, string> {
-  const paths = cluster.nodes.flatMap((node) => listFiles(cluster.folderOf(node)).sort());
-  return new Map(paths.map((path) => [path, digestOf(path)]));
+function listDigests(path: string): [path: string, digest: string][] {
+  try {
+    const entry = lstatSync(path);
+    if (!entry.isDirectory()) return entry.isFile() ? [[path, digestOf(path)]] : [];
+    return readdirSync(path)
+      .sort()
+      .flatMap((name) => listDigests(join(path, name)));
+  } catch {
+    return [[path, 'unreadable']];
+  }
 }
+
+const digestFiles = (cluster: DrivenCluster): Map<string, string> =>
+  new Map(cluster.nodes.flatMap((node) => listDigests(cluster.folderOf(node))));
 
 /**
  * Returns the names of the files that the nodes write in a run without faults. What they write as

@@ -3,6 +3,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { reportingOnlyDecisions } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../search/drive.js';
+import { numberRun } from '../simulation/run-id.js';
 import { describeClusterReport } from './report-text.js';
 
 const SHORT = { nodes: 3, runs: 10, schedules: 0, quietSteps: 0 };
@@ -32,7 +33,8 @@ test.each([
 test.each<[string, NodeModule, DriveClusterOptions]>([
   ['nodes that report their votes', full, {}],
   ['300 runs', decisions, { runs: 300 }],
-  ['a shard of 300 runs', decisions, { runs: 300, shard: { number: 1, shardCount: 30 } }],
+  ['a shard of 300 runs', decisions, { runs: 300, shard: { number: 29, shardCount: 29 } }],
+  ['a single run', decisions, { run: numberRun({ kind: 'ballots' }) }],
   ['a failure', reportingOnlyDecisions(nodeModule('own-value')), { shrinkRuns: 0 }],
 ])('%s: the search is not called short', async (_, module, options) => {
   const report = await drive(module, options);

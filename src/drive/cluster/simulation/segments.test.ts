@@ -1,11 +1,12 @@
 // The nodes here answer from a table, in the two forms of `wire` that the layers send.
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import type { TcpView } from '../cluster.js';
 import { ClusterHarness } from '../harness.js';
 import { createPlainNetwork } from '../search/plain-network.js';
+import { runClusterSuite } from '../search/search.js';
 import { shapeIn } from './message-shape.js';
 import type { NodeStep } from './network.js';
 import { numberRun } from './run-id.js';
@@ -43,12 +44,14 @@ describe.each([
     propose: write(1),
     'prepare again': write(0),
     close,
+    probe: accept,
     datagram: { udp: 'eA==' },
   };
   const ANSWERS: Record<string, string> = {
     connect: 'accept',
     accept: 'prepare',
     prepare: 'promise',
+    probe: 'probe',
   };
 
   async function start(view: TcpView = 'writes') {
@@ -86,6 +89,13 @@ describe.each([
     const { make, received, typesSent } = await start();
     await make('connect');
     expect([received, typesSent()]).toEqual([['connect', 'accept'], ['prepare']]);
+  });
+
+  test('endless upkeep does not keep a step from ending', async () => {
+    const { make, received } = await start();
+    await make('probe');
+    expect(received.length).toBeGreaterThan(20);
+    expect(received.length).toBeLessThan(500);
   });
 
   test('a raw run shows every segment', async () => {
@@ -160,5 +170,22 @@ describe.each([
     const released = new ClusterHarness(hosts, disks, options, { lacksTcpViews: true });
     expect((await released.createCluster()).tcpView).toBeUndefined();
     expect((await harness.createCluster()).tcpView).toBe('writes');
+  });
+
+  test('the probes before a released run number have no view either', async () => {
+    const { harness } = await start();
+    const viewsIn = async (version: number): Promise<unknown[]> => {
+      const created = vi.spyOn(ClusterHarness.prototype, 'createCluster');
+      await runClusterSuite(harness.hosts, harness.disks, {
+        run: numberRun({ version }),
+        quietSteps: 0,
+        actions: 1,
+        shrinkRuns: 0,
+      });
+      const { tcpView } = (await created.mock.results[0]!.value) as { tcpView?: TcpView };
+      created.mockRestore();
+      return [tcpView];
+    };
+    expect([...(await viewsIn(5)), ...(await viewsIn(6))]).toEqual([undefined, 'writes']);
   });
 });
