@@ -1,7 +1,7 @@
 /** Failures of an adapter, or of the implementation behind it. They give exit code 4. */
 
 import type { NodeSetting } from '../../trace/wire/wire.js';
-import { HOST_LIMIT_HINT } from './host-limits.js';
+import { HOST_LIMIT_HINT, LAYER_LIMIT_HINT } from './host-limits.js';
 
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'
@@ -45,19 +45,22 @@ export interface DriverErrorContext {
   readonly exitStatus?: string | number | undefined;
   /** True if the node did something that its cluster host cannot simulate. */
   readonly isHostLimit?: boolean | undefined;
+  /** True if the node lives on after this error, as does its adapter. */
+  readonly isUncaught?: boolean | undefined;
 }
 
 /** The adapter failed. This says nothing about the correctness of the implementation behind it. */
 export class DriverError extends Error {
   override readonly name = 'DriverError';
   hint: string;
-  readonly command: string | undefined;
+  command: string | undefined;
   readonly stderr: readonly string[];
   readonly exitStatus?: string | number | undefined;
   reported: string | undefined;
   /** The settings that the adapter's `error` answer lists. */
   declare settings?: readonly NodeSetting[];
   isHostLimit?: boolean | undefined;
+  readonly isUncaught?: boolean | undefined;
 
   constructor(
     readonly code: DriverErrorCode,
@@ -72,11 +75,19 @@ export class DriverError extends Error {
     this.exitStatus = context.exitStatus;
     this.reported = context.reported;
     this.isHostLimit = context.isHostLimit;
+    this.isUncaught = context.isUncaught;
   }
 
   blameHost(advice?: string): void {
     this.isHostLimit = true;
     this.hint = advice === undefined ? HOST_LIMIT_HINT : `${advice} ${HOST_LIMIT_HINT}`;
+  }
+
+  /** Rewords a limit for the author of a program, who has never seen the driver's commands. */
+  blameLayer(): void {
+    this.message = this.reported ?? this.message;
+    this.command = undefined;
+    this.hint = LAYER_LIMIT_HINT;
   }
 }
 

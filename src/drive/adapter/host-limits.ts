@@ -6,6 +6,10 @@ export const HOST_LIMIT_HINT =
   'This is a limit of the host, not a bug of the node. docs/reference/hosts.md lists what ' +
   'a host cannot control, and what to do instead.';
 
+export const LAYER_LIMIT_HINT =
+  'This is a limit of the host, not a bug of the program. docs/reference/simulated-sockets.md#limits ' +
+  'lists what is not simulated.';
+
 /** The limits at which a runtime ends the process before the host can answer. */
 const FATAL_LIMITS: readonly { readonly output: RegExp; readonly advice: string }[] = [
   {

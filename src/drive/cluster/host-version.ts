@@ -44,16 +44,16 @@ export function listUntestedByHost(hello: HelloAnswer): string[] {
 }
 
 /** Only the layers that users copied do not say whether they are confined. */
-export const isCopiedLayer = ({ caps, hostVersion }: HelloAnswer): boolean =>
-  caps?.sockets === true && hostVersion !== undefined && caps.confined === undefined;
-
-export const COPIED_LAYER_WARNING =
-  'This copy of the simulated sockets is outdated, and does not keep the program from changing your ' +
-  'files. Use "paxcheck drive --program ADAPTER" instead; a Go adapter must first move into the ' +
-  'package that it tests.';
+export const adviseOnCopiedLayer = ({ caps, hostVersion }: HelloAnswer): string[] =>
+  caps?.sockets === true && hostVersion !== undefined && caps.confined === undefined
+    ? [
+        'This copy of the simulated sockets is outdated, and does not keep the program from changing ' +
+          'your files. Use "paxcheck drive --program ADAPTER" instead; a Go adapter must first move ' +
+          'into the package that it tests.',
+      ]
+    : [];
 
 export function adviseHostUpdate(hello: HelloAnswer): string[] {
-  if (isCopiedLayer(hello)) return [COPIED_LAYER_WARNING];
   const version = hostVersionOf(hello) ?? Infinity;
   return listUntestedByHost(hello).length > 0
     ? [

@@ -25,13 +25,10 @@ export interface RunToUncaught extends Uncaught {
 export const signatureOfUncaught = (message: string): string =>
   withoutValues(message.split('\n', 1)[0]!);
 
-/** Unlike other errors, this one leaves the adapter's process usable. */
-export class UncaughtError extends DriverError {
-  constructor({ node, command, message }: Uncaught) {
-    super('ADAPTER_ERROR', `The program has an uncaught error in ${node}: ${message}`, {
-      command: JSON.stringify({ command, node }),
-      reported: message,
-    });
-    this.hint = 'Fix that error in the program, or in the way that the adapter starts it.';
-  }
-}
+export const uncaughtError = ({ node, command, message }: Uncaught): DriverError =>
+  new DriverError(
+    'ADAPTER_ERROR',
+    `The program has an uncaught error in ${node}: ${message}`,
+    { command: JSON.stringify({ command, node }), reported: message, isUncaught: true },
+    'Fix that error in the program, or in the way that the adapter starts it.',
+  );

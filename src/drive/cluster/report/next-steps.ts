@@ -11,7 +11,7 @@ import {
   adviseProtocolEvents,
 } from '../event-advice.js';
 import type { ClusterHarness } from '../harness.js';
-import { adviseHostUpdate } from '../host-version.js';
+import { adviseHostUpdate, adviseOnCopiedLayer } from '../host-version.js';
 import { ASSERTION } from '../node-failure.js';
 import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
 import { listCaveats } from './caveats.js';
@@ -59,6 +59,7 @@ export function listNextSteps(
   const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
   return [
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
+    ...adviseOnCopiedLayer(harness.hosts.hello),
     ...(mayPass(verdict) ? listCaveats(harness).map(({ advice }) => advice) : []),
     ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
       ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
@@ -116,7 +117,9 @@ function suggestNextSteps(
   if (findings[0]?.rule === ASSERTION && findings[0].differs === undefined)
     return [
       'Fix the bug, and keep the schedule as a regression test.' +
-        (results.harness.options.keepGoing || results.replayed !== undefined
+        (results.harness.options.keepGoing ||
+        results.replayed !== undefined ||
+        results.failures.some(({ run }) => run.error?.isUncaught)
           ? ''
           : ' The failure may hide a disagreement; add --keep-going to search past it.'),
     ];

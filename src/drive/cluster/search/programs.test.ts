@@ -93,6 +93,15 @@ describe('an uncaught exception', () => {
     expect((await replay(habits, report)).verdict).toBe('unsafe');
   });
 
+  test('in every size of cluster leaves the search its answer', async () => {
+    const report = await driveClusterModule(program({ raises: atAccept }), 'program', {
+      program: { buildWarnings: [] },
+      ...{ runs: 4, schedules: 0, shrinkRuns: 20 },
+    });
+    expect(report).toMatchObject({ findings: [{ nodes: 3 }], reached: { simulatedRuns: 4 } });
+    expect(report.next.join()).not.toMatch(/--nodes|--keep-going/);
+  });
+
   test('is reported even if it occurs only once', async () => {
     let count = 0;
     const report = await drive({ raises: (kind) => count++ === 400 && `Error: ${kind}` });
@@ -183,8 +192,8 @@ test('a pass fits in a dozen lines, and --verbose adds the counts', async () => 
   const brief = describeClusterReport(report);
   expect(brief.length).toBeLessThanOrEqual(12);
   expect(brief).toContain('Assumed:   It is built without cgo.');
-  expect(brief.join('\n')).not.toMatch(/^(Checked|Reached|Untested)/m);
-  expect(describeClusterReport(report, { verbose: true }).join('\n')).toMatch(/^Untested/m);
+  expect(brief.join('\n')).not.toMatch(/^(Checked|Reached)|never exercised/m);
+  expect(describeClusterReport(report, { verbose: true }).join('\n')).toMatch(/never exercised/);
 });
 
 test.each([
