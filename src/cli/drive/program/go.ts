@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
-import { createBuildFolder } from '../../../drive/drive.js';
+import { DriverError, createBuildFolder } from '../../../drive/drive.js';
 import { packagePath } from '../../terminal/shipped.js';
 import {
   type PreparedProgram,
@@ -46,14 +46,24 @@ export async function buildGoProgram(
   const scratch = createBuildFolder();
   const [builder, executable] = [join(scratch, 'builder'), join(scratch, 'node')];
   assembleBuilder(builder);
+  // The builder is a module, and finds out by itself whether the program is one.
+  const environment = ['env', 'GO111MODULE=on', `GOTMPDIR=${scratch}`];
+  const runGo = (verb: string, ...args: string[]) =>
+    runTool([...environment, 'go', verb, '-C', builder, '-mod=mod', ...args], INSTALL_ADVICE);
+  const found = await runGo('list', '-m');
+  if (!found.hasSucceeded)
+    throw new DriverError(
+      'ADAPTER_NOT_FOUND',
+      `Go is missing or too old: ${found.stderr.trim()}`,
+      {},
+      INSTALL_ADVICE,
+    );
   const paths = { layer: LAYER, host: join(HOST, 'host.go'), project, adapter, scratch };
-  const { hasSucceeded, stdout, stderr } = await runTool(
-    [
-      ...['go', 'run', '-C', builder, '-mod=mod', '-buildvcs=false', '.', 'program'],
-      ...Object.entries({ ...paths, o: executable }).map(([flag, path]) => `-${flag}=${path}`),
-      ...flags,
-    ],
-    INSTALL_ADVICE,
+  const { hasSucceeded, stdout, stderr } = await runGo(
+    'run',
+    ...['-buildvcs=false', '.', 'program'],
+    ...Object.entries({ ...paths, o: executable }).map(([flag, path]) => `-${flag}=${path}`),
+    ...flags,
   );
   if (!hasSucceeded) throw buildError(stdout + stderr.replace(/^exit status \d+\n$/m, ''));
   return { command: [executable], warnings: stdout.split('\n').filter((line) => line !== '') };
