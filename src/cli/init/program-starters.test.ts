@@ -28,7 +28,7 @@ describe.each([
   it('is an adapter, a sample and a test', async () => {
     const dir = createProject({});
     const { written, setup } = await initProject({ ...PROGRAM, dir, language });
-    expect(written.toSorted()).toEqual(files.map((file) => join(dir, folder, file)).sort());
+    expect([...written].sort()).toEqual(files.map((file) => join(dir, folder, file)).sort());
     expect(setup).toEqual([
       expect.stringContaining(packagePath(api)),
       expect.stringContaining('The test needs'),
