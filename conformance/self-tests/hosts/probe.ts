@@ -21,6 +21,7 @@ export interface Answer {
   settings?: { name: string; value: unknown; index: number }[];
   unsupported?: boolean;
   error?: { message: string; hostLimit?: boolean };
+  uncaught?: string;
   out: { to: string; message: unknown }[];
   events: unknown[];
   timers: { id: string; after?: number }[];

@@ -1,15 +1,16 @@
 // What becomes of a build that cannot finish.
 
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { existsSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { type CliResult, runPaxcheck, startPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { isRunning } from './processes.js';
 import { BUILD_MS, Project, canBuild } from './project.js';
 
 const WAIT_MS = 30_000;
+const SHORT_TEST = ['drive', '--nodes=3', '--random-runs=1', '--max-schedules=0'];
 
 function writeScript(name: string, body: string): string {
   const path = join(temporaryFolder(), name);
@@ -17,85 +18,136 @@ function writeScript(name: string, body: string): string {
   return path;
 }
 
+function createProject(): Project {
+  const project = new Project('go-rpc');
+  project.addAdapter('go_rpc.go', 'paxos');
+  return project;
+}
+
+const drive = (
+  { folder }: Project,
+  env: NodeJS.ProcessEnv = {},
+  adapter = 'paxos/go_rpc.go',
+): CliResult => runPaxcheck([...SHORT_TEST, '--program', adapter], { cwd: folder, env });
+
+/** Returns the message, without the line breaks that depend on the terminal. */
+function refusalOf({ status, stdout, stderr }: CliResult): string {
+  expect(status).toBe(4);
+  return (stdout + stderr).replaceAll(/\s+/g, ' ');
+}
+
 describe.skipIf(!canBuild || process.platform !== 'linux')(
   'a Go build',
-  { timeout: 60_000 },
+  { timeout: BUILD_MS },
   () => {
-    const repeatable = join(temporaryFolder(), 'repeatable');
-    const BUILD = [repeatable, 'program', '-o', 'node', './sample'];
-    let cwd: string;
-    let goCache: string;
-
-    beforeAll(() => {
-      cwd = join(new Project('probe').folder, 'paxosprogram');
-      execFileSync('go', ['build', '-buildvcs=false', '-o', repeatable, './repeatable'], { cwd });
-      goCache = execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim();
-    }, BUILD_MS);
-
-    /** Returns once the build waits for a compiler that never ends. */
-    async function startEndlessBuild([program, ...args]: string[] = BUILD) {
-      const [cache, temporary] = [temporaryFolder(), temporaryFolder()];
+    /** Go runs each tool through this script, which hangs if `condition` holds. */
+    async function startEndlessBuild(condition: string) {
+      const temporary = temporaryFolder();
       const idsFile = join(temporaryFolder(), 'ids');
-      const compiler = writeScript('compiler', `echo $$ >>${idsFile}; exec sleep 600`);
-      const env = { ...process.env, GOCACHE: goCache, XDG_CACHE_HOME: cache, TMPDIR: temporary };
-      const build = spawn(program!, args, {
-        cwd,
-        env: { ...env, GOFLAGS: `-toolexec=${compiler}` },
-        detached: true,
-        stdio: 'ignore',
+      const compiler = writeScript(
+        'compiler',
+        `if ${condition}; then echo $$ >>${idsFile}; exec sleep 600; fi; exec "$@"`,
+      );
+      const paxcheck = startPaxcheck([...SHORT_TEST, '--program=paxos/go_rpc.go'], {
+        cwd: createProject().folder,
+        env: { TMPDIR: temporary, GOFLAGS: `-toolexec=${compiler}` },
       });
-      const listCompilers = () =>
-        readFileSync(idsFile, 'utf8').trim().split('\n').map(Number).filter(isRunning);
+      const listCompilers = (): number[] =>
+        existsSync(idsFile)
+          ? readFileSync(idsFile, 'utf8').trim().split('\n').map(Number).filter(isRunning)
+          : [];
       onTestFinished(() => {
-        if (listCompilers().length > 0) process.kill(-build.pid!, 'SIGKILL');
+        paxcheck.kill('SIGKILL');
+        for (const id of listCompilers()) process.kill(id, 'SIGKILL');
       });
-      await vi.waitFor(() => expect(listCompilers()).not.toEqual([]), WAIT_MS);
-      const listFolders = () =>
-        [temporary, `${cache}/paxcheck/builds`].flatMap((each) => readdirSync(each));
-      const runFailingBuild = () =>
-        expect(
-          spawnSync(repeatable, ['program', '-adapter=missing', './sample'], { cwd, env }).status,
-        ).toBe(1);
-      expect(listFolders()).toHaveLength(1);
-      return { build, listCompilers, listFolders, runFailingBuild };
+      await vi.waitFor(() => expect(listCompilers()).not.toEqual([]), 4 * WAIT_MS);
+      const listFolders = (): string[] => readdirSync(temporary);
+      expect(listFolders()).not.toEqual([]);
+      return { paxcheck, listCompilers, listFolders };
     }
 
-    test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('cleans up after %s', async (signal) => {
-      const { build, listCompilers, listFolders } = await startEndlessBuild();
-      build.kill(signal);
-      expect(await once(build, 'exit')).toEqual([1, null]);
-      expect(listFolders()).toEqual([]);
-      await vi.waitFor(() => expect(listCompilers()).toEqual([]));
+    describe.each([
+      ['the builder', 'true'],
+      ['the program', '[ "$GOTOOLCHAIN $CGO_ENABLED" = "local 0" ] && [ "${PWD##*/}" != builder ]'],
+    ])('of %s', (_, condition) => {
+      test.each(['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'] as const)(
+        'leaves no compiler and no folder after %s',
+        async (signal) => {
+          const { paxcheck, listCompilers, listFolders } = await startEndlessBuild(condition);
+          paxcheck.kill(signal);
+          await once(paxcheck, 'exit');
+          await vi.waitFor(
+            () => expect([...listFolders(), ...listCompilers()]).toEqual([]),
+            WAIT_MS,
+          );
+        },
+      );
     });
 
-    test('cleans up if the command that has started it dies', async () => {
-      const { build, listCompilers, listFolders } = await startEndlessBuild([
-        'sh',
-        '-c',
-        '"$@"; exit',
-        'sh',
-        ...BUILD,
-      ]);
-      build.kill('SIGKILL');
-      await vi.waitFor(() => expect([...listFolders(), ...listCompilers()]).toEqual([]), WAIT_MS);
+    test.each([{}, { GO111MODULE: 'off' }])('leaves no folder after a pass with %j', (env) => {
+      const temporary = temporaryFolder();
+      const { stdout, stderr } = drive(createProject(), { ...env, TMPDIR: temporary });
+      expect(stdout, stderr).toMatch(/^CONFORMS/);
+      expect(readdirSync(temporary)).toEqual([]);
     });
 
-    test("removes a killed build's folder, but not a running one's", async () => {
-      const { build, listFolders, runFailingBuild } = await startEndlessBuild();
-      runFailingBuild();
-      expect(listFolders()).toHaveLength(1);
-      process.kill(-build.pid!, 'SIGKILL');
-      await once(build, 'exit');
-      runFailingBuild();
-      expect(listFolders()).toEqual([]);
+    test('names a missing Go', () => {
+      const PATH = temporaryFolder();
+      symlinkSync('/usr/bin/env', join(PATH, 'env'));
+      expect(refusalOf(drive(createProject(), { PATH }))).toMatch(
+        /Go is missing.*Install Go 1\.26 or later/,
+      );
     });
 
-    test('names a Go that is too old', () => {
-      const settings = { GOROOT: '/missing', GOVERSION: 'go1.25.3', GOMODCACHE: '/modules' };
-      const oldGo = writeScript('go', `echo '${JSON.stringify(settings)}'`);
-      const env = { PATH: join(oldGo, '..'), XDG_CACHE_HOME: temporaryFolder() };
-      const { stderr } = spawnSync(repeatable, BUILD.slice(1), { cwd, env, encoding: 'utf8' });
-      expect(stderr).toContain('needs go1.26 or later, but this is go1.25.3');
+    // The complaints are those of Go 1.19, and of a Go 1.25 that may not fetch a newer one.
+    test.each([
+      'flag provided but not defined: -C',
+      'go: go.mod requires go >= 1.26.0 (running go 1.25.3; GOTOOLCHAIN=local)',
+    ])('names a Go that is too old: %s', (complaint) => {
+      const oldGo = writeScript('go', `echo '${complaint}' >&2; exit 2`);
+      const PATH = [dirname(oldGo), process.env.PATH].join(delimiter);
+      const message = refusalOf(drive(createProject(), { PATH }));
+      expect(message).toContain(`too old: ${complaint}`);
+      expect(message).toContain('Install Go 1.26 or later');
+    });
+
+    test.each([
+      ['func main() {} // ServeProgram', 'has no function paxcheckMain'],
+      ['var count = 1\nfunc paxcheckMain() {} // ServeProgram', 'declare this one inside it'],
+      ['func paxcheckMain() { ServeProgram() }', 'adapter.go:2: undefined: ServeProgram'],
+    ])('refuses the adapter %j', (code, advice) => {
+      const project = new Project('go-rpc');
+      const adapter = project.write('paxos/adapter.go', `package paxos\n${code}\n`);
+      expect(refusalOf(drive(project, {}, adapter))).toContain(advice);
+    });
+
+    test("shows a compile error with the program's own file and line", () => {
+      const project = createProject();
+      project.write('paxos/broken.go', 'package paxos\n\nvar quorum int = "two"\n');
+      const message = refusalOf(drive(project));
+      expect(message).toMatch(
+        /cannot be built with its adapter.*broken\.go:3:\d+: cannot use "two"/,
+      );
+      expect(message).not.toMatch(/exit status|Install Go/);
+    });
+
+    test("refuses cgo in the program's own module", () => {
+      const project = createProject();
+      project.write('paxos/native.go', 'package paxos\n\nimport "C"\n');
+      expect(refusalOf(drive(project))).toContain('/paxos uses cgo');
+    });
+
+    test('warns of a dependency that loses its cgo', () => {
+      const project = createProject();
+      const module = readFileSync(join(project.folder, 'go.mod'), 'utf8');
+      project.write('go.mod', `${module}require native v0.0.0\nreplace native => ./native\n`);
+      project.write('native/go.mod', 'module native\n');
+      project.write('native/fast.go', 'package native\n\nimport "C"\n');
+      project.write('native/plain.go', 'package native\n');
+      project.write('paxos/uses.go', 'package paxos\n\nimport _ "native"\n');
+      const { stdout, stderr } = drive(project);
+      expect(stdout, stderr).toMatch(/^CONFORMS/);
+      expect(stderr).toMatch(/native uses cgo.*built without/s);
     });
   },
 );

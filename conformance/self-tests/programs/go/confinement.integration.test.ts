@@ -53,9 +53,9 @@ describe.skipIf(!canBuild || !canConfine)('a Go node', { timeout: 60_000 }, () =
   let intruder: string;
   let unconfined: string[];
 
-  beforeAll(() => {
+  beforeAll(async () => {
     project = new Project('intruder');
-    intruder = project.build('probe.go', '.');
+    intruder = await project.build('probe.go', '.');
     unconfined = [...WITHOUT_CONFINEMENT, intruder];
   }, BUILD_MS);
 

@@ -5,17 +5,19 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
-import { BUILD_MS, Project, canBuild } from './project.js';
+import { Project, canBuild } from './project.js';
 
 describe.skipIf(!canBuild)('go-rpc', { timeout: 900_000 }, () => {
-  let executable: string;
+  let project: Project;
 
   beforeAll(() => {
-    executable = new Project('go-rpc').build('go_rpc.go', 'paxos');
-  }, BUILD_MS);
+    project = new Project('go-rpc');
+    project.addAdapter('go_rpc.go', 'paxos');
+  });
 
   const drive = (bug: string, ...options: string[]) =>
-    runPaxcheck(['drive', '--role=cluster', '--strict', ...options, '--', executable], {
+    runPaxcheck(['drive', '--program=paxos/go_rpc.go', '--strict', '--verbose', ...options], {
+      cwd: project.folder,
       env: { BUG: bug },
     });
 

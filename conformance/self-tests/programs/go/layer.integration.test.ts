@@ -48,9 +48,9 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
   let project: Project;
   let probe: string;
 
-  beforeAll(() => {
+  beforeAll(async () => {
     project = new Project('probe');
-    probe = project.build('probe.go', '.');
+    probe = await project.build('probe.go', '.');
   }, BUILD_MS);
 
   async function converse(name: string, faults?: Faults): Promise<string[]> {
@@ -185,14 +185,45 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
         expect([lines.at(-1), sent.length > 0]).toEqual(['re: hello', usesNetwork]);
       });
 
+      test('dials its own listener at once, although messages are delayed', async () => {
+        const network = await Network.start(probe, 1, DELAYED);
+        network.faults = loseAll;
+        expect(await network.n1.type('echo-after 0s', 'dial n1:8500')).toEqual(['ok']);
+      });
+
+      test('is refused at a port of its own where nothing listens', async () => {
+        const { n1 } = await Network.start(probe, 1, DELAYED);
+        expect(await n1.type('dial n1:8500')).toEqual(['refused']);
+      });
+
       test('never counts as dead', async () => {
         const network = await Network.start(probe, 1, DELAYED);
         network.faults = loseAll;
-        await network.n1.type('echo-after 0s', 'dial n1:8500');
+        await network.n1.type('echo-after 0s', 'dial n1:8500', 'ask hello');
         await network.wait(MINUTE_MS);
         network.faults = (inFlight) => inFlight;
         await network.wait(MINUTE_MS);
-        expect(network.n1.lines).toEqual(['ok']);
+        expect(network.n1.lines).toEqual(['ok', 'got hello', 're: hello']);
+      });
+
+      test('gets no data that it sent before a restart', async () => {
+        const network = await Network.start(probe, 1, DELAYED);
+        const { n1, sent } = network;
+        network.faults = loseAll;
+        await n1.type('echo-after 0s', 'dial n1:8500', 'ask old');
+        await n1.restart(DELAYED);
+        await n1.type('echo-after 0s');
+        network.faults = (inFlight) => inFlight;
+        for (const envelope of sent.slice()) network.send(envelope);
+        await network.wait(MINUTE_MS);
+        await n1.type('dial n1:8500', 'ask new');
+        expect(n1.lines).toEqual(['ok', 'ok', 'got new', 're: new']);
+      });
+
+      test('gets a delayed datagram', async () => {
+        const { n2, sent } = await Network.start(probe, 1, DELAYED);
+        expect(await n2.type('answer-datagram', 'send-datagram hello')).toEqual(['re: hello']);
+        expect(sent).toHaveLength(2);
       });
 
       test.each(['tcp', 'http'])("is reached at once by its client's %s", async (client) => {
@@ -323,7 +354,7 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       cpSync(join(import.meta.dirname, 'subjects/probe'), nested, { recursive: true });
       for (const name of ['go.mod', 'copied.txt']) rmSync(join(nested, name));
       writeFileSync(join(nested, 'config.txt'), 'from the package');
-      const { n1 } = await Network.start(project.build('probe.go', 'nested'));
+      const { n1 } = await Network.start(await project.build('probe.go', 'nested'));
       const paths = ['config.txt', '../config.txt', join(project.folder, 'config.txt'), 'go.mod'];
       await n1.type(...paths.map((path) => `read ${path}`));
       expect(n1.lines.slice(0, 4)).toEqual([
@@ -335,8 +366,9 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
     });
 
     test('locks a folder of the project without blocking other nodes', async () => {
+      mkdirSync(join(project.folder, 'data'));
       const { n1, n2 } = await Network.start(probe);
-      for (const node of [n1, n2]) expect(await node.type('lock paxosprogram')).toEqual(['ok']);
+      for (const node of [n1, n2]) expect(await node.type('lock data')).toEqual(['ok']);
     });
 
     test("dates a write to an open file by the node's clock", async () => {
@@ -420,31 +452,40 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(await n1.type('log this')).toEqual(['logged this', 'printed this']);
     });
 
-    test('gets one request at a time', async () => {
-      const network = await Network.start(probe);
-      const requests = ['undecided count', 'undecided count', 'undecided count'];
-      expect(await network.n1.type(...requests)).toEqual(['1']);
-      await network.wait(MINUTE_MS);
-      expect(network.n1.lines).toEqual(['1', '2']);
+    test.each([
+      ['panic planted', 'panic: planted'],
+      ['fatal no quorum', 'fatal: .*status 1 after printing: .*no quorum'],
+    ])('ends, and has its traceback reported once: %s', async (line, cause) => {
+      const network = await connectToEcho('1h');
+      const { n1, n2 } = network;
+      await n1.type('ask hello');
+      await n2.type(line);
+      expect(n2.uncaught.take()).toEqual([
+        expect.stringMatching(new RegExp(`^${cause}.*actions\\.go:\\d+`, 's')),
+      ]);
+      expect(n1.lines).toEqual(['ok', 'end']);
+      expect(await n2.type('count')).toEqual([]);
+      await n2.restart();
+      expect(await n2.type('count')).toEqual(['1']);
     });
 
-    test('is shown where a request blocks the others', async () => {
-      const network = await Network.start(probe);
-      await network.n1.type('never-return');
-      await network.wait(MINUTE_MS);
-      expect(await network.n1.type('count')).toEqual([]);
-      expect(network.n1.stderr).toMatch(/OnRequest has not returned from:\n.*probe\.go:\d+/);
+    test('has a runtime panic in an HTTP handler reported, and its server lives on', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type('panic-in-handler');
+      expect(n1.uncaught.take()).toEqual([
+        expect.stringMatching(/^panic: assignment to entry in nil map.*actions\.go:\d+/s),
+      ]);
+      expect(await n1.type('get http://localhost:8600/status')).toEqual(['200']);
     });
 
     test.each([
-      ['panic planted', 'panic: planted'],
-      ['panic-in-handler', 'panic: assignment to entry in nil map'],
-      ['fatal no quorum', 'status 1 after printing: .*no quorum'],
-    ])('fails with a traceback: %s', async (line, cause) => {
-      const { n1 } = await Network.start(probe);
-      await expect(n1.type(line)).rejects.toThrow(
-        new RegExp(`^failure: .*${cause}.*actions\\.go:\\d+`, 's'),
-      );
+      ['', { crash: true, mayStoreNothing: true }],
+      ['Recovers', { crash: true, mayStoreNothing: false }],
+      ['StoresNothing', { crash: false, mayStoreNothing: false }],
+    ])('with the field "%s" says %j', (field, caps) => {
+      const env = { ...process.env, PROBE_RESTARTS: field };
+      const hello = execFileSync(probe, { input: '{"command":"hello"}', encoding: 'utf8', env });
+      expect(JSON.parse(hello)).toMatchObject({ caps });
     });
 
     test.each([
@@ -462,34 +503,59 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
     });
   });
 
-  describe('is not built', () => {
-    function write(path: string, text: string): void {
-      mkdirSync(join(project.folder, path, '..'), { recursive: true });
-      writeFileSync(join(project.folder, path), text);
+  describe('with requests', () => {
+    /** The probe prints the name, and the second in which it has got the request. */
+    async function request(network: Network, name: string, ms = 0): Promise<string[]> {
+      const { n1 } = network;
+      const printed = n1.lines.length;
+      await n1.type({ decide: 'note decide', slow: 'slow' }[name] ?? `undecided note ${name}`);
+      await network.wait(ms);
+      return n1.lines.slice(printed).filter((line) => line !== 'tick');
     }
 
-    function refusalOf(...args: string[]): string {
-      const { status, stderr } = project.runBuild(...args);
-      expect(status).toBe(1);
-      return stderr;
+    async function startWith(line: string): Promise<Network> {
+      const network = await Network.start(probe);
+      await network.n1.type(line);
+      await request(network, 'a');
+      return network;
     }
 
-    test('with cgo', () => {
-      write('native/native.go', 'package native\n\nimport "C"\n');
-      expect(refusalOf('../native')).toContain('probe/native uses cgo');
+    test.each([
+      ['no timer', 'count'],
+      ['only a distant timer', 'hold-mutex a'],
+    ])('gets the next at once if it has %s', async (_, line) => {
+      expect(await request(await startWith(line), 'b')).toEqual(['b at 0']);
     });
 
-    test('from a missing folder', () => {
-      expect(refusalOf('../missing')).toContain("Cannot find the program's folder");
+    test('gets only the latest of those that wait', async () => {
+      const network = await startWith('tick');
+      expect(await request(network, 'b')).toEqual([]);
+      expect(await request(network, 'c', MINUTE_MS)).toEqual(['c at 5']);
+    });
+
+    test('is left alone while timers keep it busy, twice as long each time', async () => {
+      const network = await startWith('tick');
+      expect(await request(network, 'b', 6000)).toEqual(['b at 5']);
+      expect(await request(network, 'c', 10_000)).toEqual(['c at 15']);
+      expect(await request(network, 'd', 20_000)).toEqual(['d at 35']);
     });
 
     test.each([
-      ['func main() {}', 'has no function paxcheckMain'],
-      ['var count = 1\nfunc paxcheckMain() {}', 'declare this one inside it'],
-      ['func paxcheckMain() { misspelled() }', 'adapter.txt:2: undefined: misspelled'],
-    ])('with the adapter %j', (code, advice) => {
-      write('adapter.txt', `package main\n${code}\n`);
-      expect(refusalOf('-adapter=../adapter.txt', '..')).toContain(advice);
+      ['decide', 5],
+      ['slow', 6],
+    ])('needs no patience after "%s", which also resets it', async (name, second) => {
+      const network = await startWith('tick');
+      expect(await request(network, name, second * 1000)).toEqual([`${name} at 5`]);
+      expect(await request(network, 'b')).toEqual([`b at ${second}`]);
+      expect(await request(network, 'c', 10_000)).toEqual([`c at ${second + 5}`]);
+    });
+
+    test('is shown where a request blocks the others', async () => {
+      const network = await Network.start(probe);
+      await network.n1.type('never-return');
+      await network.wait(MINUTE_MS);
+      expect(await network.n1.type('count')).toEqual([]);
+      expect(network.n1.stderr).toMatch(/OnRequest has not returned from:\n.*probe\.go:\d+/);
     });
   });
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { onTestFinished } from 'vitest';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { NODES, Probe } from '../../hosts/probe.js';
+import { UncaughtErrors } from '../uncaught.js';
 
 const MAX_ANSWER_BYTES = 2 ** 20;
 
@@ -25,6 +26,7 @@ export class ProgramNode {
   readonly folder: string = temporaryFolder();
   /** When each timer is due. */
   readonly timers = new Map<string, number>();
+  readonly uncaught: UncaughtErrors = new UncaughtErrors();
   private readonly probe: Probe;
 
   constructor(
@@ -41,6 +43,7 @@ export class ProgramNode {
     assert(this.probe.lastLine.length < MAX_ANSWER_BYTES, 'The answer is too long.');
     if (answer.error)
       throw new Error(`${answer.error.hostLimit ? 'limit' : 'failure'}: ${answer.error.message}`);
+    this.uncaught.note(answer);
     for (const { id, after = 0 } of answer.timers) this.timers.set(id, this.network.nowMs + after);
     for (const { kind, text } of answer.events as { kind: string; text: string }[])
       if (kind === 'line') this.lines.push(text);
@@ -55,10 +58,10 @@ export class ProgramNode {
     return this.ask('init', { nodes: NODES, dir: this.folder, seed, settings });
   }
 
-  async restart(): Promise<void> {
+  async restart(settings?: object): Promise<void> {
     await this.ask('crash');
     this.timers.clear();
-    await this.start();
+    await this.start(1, settings);
   }
 
   /** Types each line, and delivers the messages that it causes. Returns what is printed meanwhile. */

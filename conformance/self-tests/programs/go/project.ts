@@ -1,11 +1,9 @@
-/** Builds Go programs as a user does, in a project with the program template. */
+/** Builds Go programs as `paxcheck drive --program` does. */
 
-import assert from 'node:assert/strict';
-import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buildGoProgram } from '../../../../src/cli/drive/program/go.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 
 /** The first build recompiles the standard library. */
@@ -14,36 +12,31 @@ export const BUILD_MS = 600_000;
 export const canBuild: boolean =
   process.platform !== 'win32' && spawnSync('go', ['list', 'testing/synctest']).status === 0;
 
-const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-
 export class Project {
-  readonly folder: string = temporaryFolder();
+  readonly folder: string = realpathSync(temporaryFolder());
 
   /** Copies a folder of `subjects`. */
   constructor(subject: string) {
-    cpSync(pathOf(`subjects/${subject}`), this.folder, { recursive: true });
-    const init = ['init', '--template=program', '--language=go', '--ci=none'];
-    const { status, stderr } = runPaxcheck(init, { cwd: this.folder });
-    assert.equal(status, 0, stderr);
+    cpSync(join(import.meta.dirname, 'subjects', subject), this.folder, { recursive: true });
   }
 
-  /** Runs the verb `program`, whose paths are relative to `paxosprogram`. */
-  runBuild(...args: string[]): SpawnSyncReturns<string> {
-    return spawnSync('go', ['run', './repeatable', 'program', ...args], {
-      cwd: join(this.folder, 'paxosprogram'),
-      encoding: 'utf8',
-    });
+  /** Returns the file's full path. */
+  write(name: string, text: string): string {
+    const path = join(this.folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+    return path;
   }
 
-  /** Joins a file of `adapters` with one of the subject's packages, and returns the executable. */
-  build(adapter: string, packageFolder: string): string {
-    const executable = join(temporaryFolder(), 'node');
-    const { status, stderr } = this.runBuild(
-      `-adapter=${pathOf(`adapters/${adapter}`)}`,
-      `-o=${executable}`,
-      join('..', packageFolder),
-    );
-    assert.equal(status, 0, stderr);
-    return executable;
+  /** Puts a file of `adapters` into one of the subject's packages, and returns its full path. */
+  addAdapter(name: string, packageFolder: string): string {
+    const text = readFileSync(join(import.meta.dirname, 'adapters', name), 'utf8');
+    return this.write(join(packageFolder, name), text);
+  }
+
+  /** Returns the executable. */
+  async build(adapter: string, packageFolder: string): Promise<string> {
+    const { command } = await buildGoProgram(this.addAdapter(adapter, packageFolder), this.folder);
+    return command[0]!;
   }
 }

@@ -64,9 +64,9 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('files in $name', 
     let adapter: Adapter;
     let filesBefore: string[];
 
-    beforeAll(() => {
+    beforeAll(async () => {
       project = createProject();
-      const { real, simulated } = language.build(project);
+      const { real, simulated } = await language.build(project);
       realCommand = real;
       const variables = [`PROBE_PORTS=${PORTS.join(' ')}`, `PROBE_FOLDER=${project}`];
       const command = ['env', 'PYTHONDONTWRITEBYTECODE=1', ...variables, ...simulated];

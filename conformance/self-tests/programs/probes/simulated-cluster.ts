@@ -27,6 +27,7 @@ interface Envelope {
 
 interface Answer {
   error?: { message: string };
+  uncaught?: string;
   caps?: { cluster?: boolean; crash?: boolean };
   out?: Omit<Envelope, 'from'>[];
   events?: { kind: string; value?: unknown }[];
@@ -54,9 +55,10 @@ export class Adapter {
     if (line.length > MAX_ANSWER_BYTES)
       throw new Error(`${node} answered with ${line.length} bytes.`);
     const answer = JSON.parse(line) as Answer;
-    if (answer.error === undefined) return answer;
+    const failure = answer.error?.message ?? answer.uncaught;
+    if (failure === undefined) return answer;
     await this.stop();
-    throw new Error(`${node}: ${answer.error.message}\n${adapter.stderr}`);
+    throw new Error(`${node}: ${failure}\n${adapter.stderr}`);
   }
 
   async stop(): Promise<void> {

@@ -49,7 +49,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
     let simulatedPorts: HeldPort[];
 
     beforeAll(async () => {
-      const { real, simulated } = language.build(folder);
+      const { real, simulated } = await language.build(folder);
       realCommand = real;
       simulatedPorts = [await holdFreePort(), await holdFreePort()];
       const ports = simulatedPorts.map(({ port }) => port).join(' ');

@@ -1,11 +1,12 @@
 // A node tries each kind of escape on bystanders that the test has set up for it.
 
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { CLI_MAIN } from '../../../../src/testing/cli.js';
 import { Bystanders, WITHOUT_CONFINEMENT, canConfine, describeFiles } from '../bystanders.js';
-import { canRunPrograms, copyLayer } from './layer.js';
+import { SAMPLE_ADAPTER, canRunPrograms } from './layer.js';
 import { LoneNode, type Project } from './lone-node.js';
 
 /** Calls by number get past the layer's guard on ctypes, as any C library does. */
@@ -105,11 +106,9 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
     [[], 0],
     [WITHOUT_CONFINEMENT, 1],
   ])('behind %j, has a report that warns %i times', (launcher, warningCount) => {
-    const search = 'drive --role cluster --nodes 3 --random-runs 1 --max-schedules 0 --timeout 10';
-    const command = [...launcher, 'python3', 'paxos_adapter.py'];
-    const { stdout } = runPaxcheck([...search.split(' '), '--', ...command], {
-      cwd: copyLayer(),
-    });
+    const search = 'drive --nodes 3 --random-runs 1 --max-schedules 0 --program'.split(' ');
+    const [program, ...args] = [...launcher, process.execPath, CLI_MAIN, ...search, SAMPLE_ADAPTER];
+    const stdout = execFileSync(program, args, { encoding: 'utf8' });
     expect(stdout).toMatch(/^CONFORMS/);
     expect(stdout.split('Landlock')).toHaveLength(warningCount + 1);
   });
@@ -117,6 +116,7 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
   test.each(C_ESCAPES)('is kept by the kernel from %s in C', async (_, harm, call) => {
     const [confined, spared] = await setUp(`${C_LIBRARY}\ncheck(${call})`);
     await confined.start().catch(() => undefined);
+    confined.uncaught.take();
     await spared.expectUntouched();
 
     const [free, harmed] = await setUp(`${C_LIBRARY}\ncheck(${call})`, UNCONFINED);
@@ -197,7 +197,8 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
     'check(libc.open(b"missing", 0), os.path.abspath("missing"))',
   ])('fails by an error that a real system would give too: %s', async (code) => {
     const [node] = await setUp(`${C_LIBRARY}\n${code}`);
-    await expect(node.start()).rejects.toThrow(/an error: \w+Error: \[Errno/);
+    await node.start();
+    expect(node.uncaught.take()).toEqual([expect.stringMatching(/^\w+Error: \[Errno/)]);
   });
 
   describe('does no harm through the standard library, even without the kernel', () => {
@@ -220,7 +221,7 @@ describe.runIf(canRunPrograms && canConfine)('a Python node', () => {
       '../site/library.py': 'open("library.log", "w")',
       '../site/library-1.dist-info/METADATA': '',
     };
-    const preamble = 'sys.path.append(os.path.abspath("../site"))';
+    const preamble = 'sys.path.append(os.path.abspath(__file__ + "/../../site"))';
     const node = new LoneNode({
       files,
       preamble,

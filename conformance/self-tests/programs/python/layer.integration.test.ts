@@ -4,44 +4,17 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
-import { canRunPrograms, copyLayer } from './layer.js';
+import { SAMPLE_ADAPTER, canRunPrograms, lines } from './layer.js';
 import { LoneNode } from './lone-node.js';
 
-const lines = (...source: string[]): string => source.join('\n');
 const outputOf = (...main: string[]): Promise<string[]> =>
   new LoneNode({ main: lines(...main) }).start();
 
-const inThread = (line: string): string =>
-  lines('def work():', `    ${line}`, 'threading.Thread(target=work).start()');
-
-const inTask = (line: string): string =>
-  lines(
-    'async def work():',
-    `    ${line}`,
-    'async def main():',
-    '    task = asyncio.create_task(work())',
-    '    await asyncio.Event().wait()',
-    'asyncio.run(main())',
-  );
-
-const inHandler = (line: string): string =>
-  lines(
-    'import socketserver',
-    'def work(*arguments):',
-    `    ${line}`,
-    'server = socketserver.TCPServer(("", 8000), work)',
-    'client = socket.create_connection(("localhost", 8000))',
-    'server.serve_forever()',
-  );
-
 describe.runIf(canRunPrograms)('a Python program', () => {
   test('the sample conforms', () => {
-    const search = 'drive --role cluster --strict --nodes 3 --random-runs 5 --max-schedules 0';
-    const { stdout } = runPaxcheck(
-      [...search.split(' '), '--timeout=10', '--', 'python3', 'paxos_adapter.py'],
-      { cwd: copyLayer() },
-    );
-    expect(stdout).toMatch(/^CONFORMS.*only decisions were compared/);
+    const search = 'drive --strict --nodes 3 --random-runs 5 --max-schedules 0 --program';
+    const { stdout } = runPaxcheck([...search.split(' '), SAMPLE_ADAPTER]);
+    expect(stdout).toMatch(/^CONFORMS.*^Safety: .*only decisions were compared/ms);
   });
 
   describe('starts', () => {
@@ -62,6 +35,26 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       expect(await node.start()).toEqual(["False ''"]);
       expect(await node.restart()).toEqual(["False 'kept'"]);
       expect(await node.start()).toEqual(["False ''"]);
+    });
+
+    test('a restarted node gets no TCP data that it sent to itself before', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'listener = socket.create_server(("", 8000))',
+          'threading.Thread(target=lambda: print(listener.accept()[0].recv(9))).start()',
+          'for line in sys.stdin:',
+          '    client = socket.create_connection(("localhost", 8000))',
+          '    client.sendall(line.strip().encode())',
+        ),
+        start: 'node.on_request = node.run("main.py").type',
+      });
+      await node.start();
+      node.loses = ({ text }) => text === 'old';
+      expect(await node.request('old', 0)).toEqual([]);
+      const late = node.sent.filter(node.loses);
+      expect(late).toHaveLength(1);
+      expect(await node.restart(late)).toEqual([]);
+      expect(await node.request('new')).toEqual(["b'new'"]);
     });
 
     test('a seed repeats every source of chance, and a restart does not', async () => {
@@ -118,15 +111,27 @@ describe.runIf(canRunPrograms)('a Python program', () => {
   });
 
   describe('the adapter', () => {
-    test('makes one request at a time', async () => {
+    test("runs on the package's layer, although an old copy lies beside it", async () => {
+      const old = 'raise SystemExit("the old copy")';
+      const files = { 'paxos_program/__init__.py': old, 'paxos_host.py': old };
+      expect(await new LoneNode({ files, main: 'print("runs")' }).start()).toEqual(['runs']);
+    });
+
+    test('imports from its own folder, in which the program works by default', async () => {
       const node = new LoneNode({
-        main: lines('print(sys.argv[1])', 'time.sleep(15)'),
-        start: 'node.on_request = lambda value: node.run("main.py", value)',
+        files: { 'helper.py': 'NAME = "peers.txt"', 'peers.txt': 'peers' },
+        preamble: 'import helper',
+        start: 'print(open(helper.NAME).read())',
       });
-      await node.start();
-      expect(await node.request('x')).toEqual(['x']);
-      expect(await node.request('y')).toEqual([expect.stringContaining('request is ignored')]);
-      expect(await node.request('z')).toEqual(['z']);
+      expect(await node.start()).toEqual(['peers']);
+    });
+
+    test.each([
+      ['{}', { crash: true, mayStoreNothing: true }],
+      ['{"caps": {"crash": True}}', { crash: true, mayStoreNothing: false }],
+      ['{"caps": {"crash": False}}', { crash: false, mayStoreNothing: false }],
+    ])('with the options %s says %j', async (options, caps) => {
+      expect(await new LoneNode({ options }).hello()).toMatchObject({ caps });
     });
 
     test('sees printed and logged lines, and reports each decision once', async () => {
@@ -206,6 +211,7 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     test('is told the error of a dead thread in the first line', async () => {
       const node = new LoneNode({ start: lines('import pickle', 'node.spawn(pickle.loads, b"")') });
       expect((await node.start())[0]).toMatch(/^A thread has died of EOFError/);
+      expect(node.uncaught.take()).toEqual([expect.stringMatching(/^EOFError/)]);
     });
 
     test('fails the test by a mistake of its own', async () => {
@@ -300,32 +306,12 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     });
   });
 
-  describe.each([
-    ['thread', inThread],
-    ['task', inTask],
-    ["server's handler", inHandler],
-  ])('a dying %s', (_, wrap) => {
-    test('fails the test, with its traceback', async () => {
-      const result = outputOf(wrap('{}["ballot"]'));
-      await expect(result).rejects.toThrow(
-        /an error: KeyError: 'ballot'.*main\.py", line \d+, in work/s,
-      );
-      await expect(result).rejects.not.toThrow(/paxos_program|paxos_host/);
-    });
-
-    test('only prints its traceback if a lost call explains it', async () => {
-      const printed = await outputOf(wrap('raise ConnectionResetError("gone")'));
-      expect(lines(...printed)).toMatch(/in work.*ConnectionResetError: gone/s);
-    });
-  });
-
   describe('limits', () => {
     test.each([
       ['import subprocess; subprocess.run(["true"])', 'other processes'],
       ['os.system("true")', 'other processes'],
       ['import multiprocessing; multiprocessing.Process().start()', 'other processes'],
       ['import ssl; ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(socket.socket())', 'TLS'],
-      ['import zmq', 'zmq, whose networking is written in C'],
       ['import _socket; _socket.socket()', 'a real socket'],
       ['import _socket; _socket.getaddrinfo("127.0.0.1", 1)', 'a real socket'],
       ['import select; select.select([os.pipe()[0]], [], [])', 'waiting for a pipe'],

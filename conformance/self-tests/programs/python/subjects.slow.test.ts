@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
-import { canRunPrograms, copyLayer, pathOf } from './layer.js';
+import { canRunPrograms, pathOf } from './layer.js';
 
 const MAX_SECONDS = 1800;
 
@@ -30,10 +30,9 @@ describe.runIf(canRunPrograms).each(PROGRAMS)(
     const adapter = pathOf(`adapters/${program.name}.py`);
 
     function drive(bug: string, ...options: string[]): Report {
-      const limits = [`--max-seconds=${MAX_SECONDS}`, '--timeout=10'];
       const { stdout, stderr } = runPaxcheck(
-        ['drive', '--role=cluster', '--json', ...limits, ...options, '--', 'python3', adapter],
-        { env: { PYTHONPATH: copyLayer(), PYTHONHASHSEED: '0', BUG: bug } },
+        ['drive', '--json', `--max-seconds=${MAX_SECONDS}`, ...options, '--program', adapter],
+        { env: { BUG: bug } },
       );
       expect(stdout, stderr).not.toBe('');
       return JSON.parse(stdout) as Report;

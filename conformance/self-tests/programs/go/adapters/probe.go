@@ -5,14 +5,18 @@ package main
 import (
 	"net"
 	"net/http"
+	"os"
 	"paxcheck"
 	"strings"
+	"time"
 )
 
 // Each request is a line for the probe, and each line that it prints is an event.
 func paxcheckMain() {
 	requests := 0
 	paxcheck.ServeProgram(paxcheck.Program{
+		StoresNothing: os.Getenv("PROBE_RESTARTS") == "StoresNothing",
+		Recovers:      os.Getenv("PROBE_RESTARTS") == "Recovers",
 		Args: func(node *paxcheck.Process) []string {
 			node.Copy("copied.txt")
 			return nil
@@ -20,6 +24,11 @@ func paxcheckMain() {
 		OnRequest: func(node *paxcheck.Process, request string) {
 			if request == "never-return" {
 				select {}
+			}
+			if request == "slow" {
+				node.Type("note slow")
+				time.Sleep(time.Second)
+				return
 			}
 			if kind, isClient := strings.CutPrefix(request, "client "); isClient {
 				callOwnNode(kind, node.ID+":8500")
@@ -41,6 +50,6 @@ func callOwnNode(kind, address string) {
 	if kind == "http" {
 		_, _ = http.Get("http://" + address)
 	} else {
-		write(must(net.Dial("tcp", address)), "GET")
+		must(must(net.Dial("tcp", address)).Write([]byte("GET")))
 	}
 }

@@ -22,6 +22,7 @@ import (
 var (
 	connection net.Conn
 	count      int
+	firstNote  time.Time
 	mutex      sync.Mutex
 )
 
@@ -153,6 +154,18 @@ func open(path string, flags int) any {
 
 var processActions = map[string]func(string) any{
 	"now": func(string) any { return time.Now().UnixMicro() },
+	"tick": func(string) any {
+		for {
+			time.Sleep(90 * time.Millisecond)
+			fmt.Println("tick") // A silent node gets longer ticks.
+		}
+	},
+	"note": func(text string) any {
+		if firstNote.IsZero() {
+			firstNote = time.Now()
+		}
+		return fmt.Sprint(text, " at ", time.Since(firstNote).Round(time.Second).Seconds())
+	},
 	"await-second": func(readings string) any {
 		deadline := time.Now().Add(time.Second)
 		for range must(strconv.Atoi(readings)) {
@@ -187,13 +200,16 @@ var processActions = map[string]func(string) any{
 	},
 	"panic": func(text string) any { panic(text) },
 	"panic-in-handler": func(string) any {
-		go http.Serve(must(net.Listen("tcp", ":8600")), http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		go http.Serve(must(net.Listen("tcp", ":8600")), http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			var votes map[int]bool
-			votes[count] = true
+			if r.URL.Path != "/status" {
+				votes[count] = true
+			}
 		}))
 		_, err := http.Get("http://localhost:8600")
-		return err
+		return err != nil
 	},
+	"get": func(url string) any { return must(http.Get(url)).StatusCode },
 	"fatal": func(text string) any {
 		log.Fatal(text)
 		return nil

@@ -1,0 +1,82 @@
+// When a node gets its next request. ../go/layer.integration.test.ts has the same cases.
+
+import { describe, expect, test } from 'vitest';
+import { canRunPrograms, lines } from './layer.js';
+import { LoneNode } from './lone-node.js';
+
+const TICK = 'while True: time.sleep(0.09)';
+
+/** Its `on_request` prints the value and the second, and returns at once unless it gets "slow". */
+async function startNode(main: string): Promise<LoneNode> {
+  const node = new LoneNode({
+    main,
+    start: lines(
+      'program = node.run("main.py")',
+      'times = []',
+      'def on_request(value):',
+      '    times.append(time.monotonic())',
+      '    print(value, "at", round(times[-1] - times[0]))',
+      '    if value == "decide": node.decided(len(times))',
+      '    if value == "slow": time.sleep(1)',
+      '    if value == "call": program.type(value)',
+      'node.on_request = on_request',
+    ),
+  });
+  await node.start();
+  return node;
+}
+
+describe.runIf(canRunPrograms)('a request to a Python node', () => {
+  test('waits until the script of an earlier one has ended, and only the latest does', async () => {
+    const node = new LoneNode({
+      main: lines('print(sys.argv[1])', 'time.sleep(15)'),
+      start: 'node.on_request = lambda value: node.run("main.py", value)',
+    });
+    await node.start();
+    expect(await node.request('x')).toEqual(['x']);
+    expect(await node.request('y', 0)).toEqual([expect.stringContaining('a request waits')]);
+    expect(await node.request('z', 4000)).toEqual([]);
+    expect(await node.wait(60_000)).toEqual(['z']);
+  });
+
+  test.each([
+    ['no timer', 'input()'],
+    ['only a distant timer', 'time.sleep(600)'],
+  ])('goes at once if the node has %s', async (_, main) => {
+    const node = await startNode(main);
+    await node.request('x', 0);
+    expect(await node.request('y', 0)).toEqual(['y at 0']);
+  });
+
+  test('waits while timers keep the node busy, twice as long each time', async () => {
+    const node = await startNode(TICK);
+    await node.request('a', 0);
+    expect(await node.request('b', 6000)).toEqual(['b at 5']);
+    expect(await node.request('c', 10_000)).toEqual(['c at 15']);
+    expect(await node.request('d', 20_000)).toEqual(['d at 35']);
+  });
+
+  test('waits while the node awaits an answer over TCP', async () => {
+    const node = await startNode(
+      lines(
+        'input()',
+        'threading.Thread(target=socket.create_connection, args=[("localhost", 8000)]).start()',
+        'input()',
+      ),
+    );
+    node.loses = () => true;
+    await node.request('call', 0);
+    expect(await node.request('y')).toEqual(['y at 5']);
+  });
+
+  test.each([
+    ['decide', 5],
+    ['slow', 6],
+  ])('needs no patience after "%s", which also resets it', async (value, second) => {
+    const node = await startNode(TICK);
+    await node.request('a', 0);
+    expect(await node.request(value, second * 1000)).toEqual([`${value} at 5`]);
+    expect(await node.request('b', 0)).toEqual([`b at ${second}`]);
+    expect(await node.request('c')).toEqual([`c at ${second + 5}`]);
+  });
+});

@@ -1,0 +1,57 @@
+// What `paxcheck drive --program` refuses before it starts a node.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { runPaxcheck } from '../../../src/testing/cli.js';
+import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
+
+const FILES = {
+  'adapter.py': 'serve_program()',
+  'adapter.rb': 'serve_program',
+  'node.py': 'open("has-run", "w")',
+  'node.go': 'package main',
+};
+
+function drive(words: string, files: Record<string, string> = {}) {
+  const cwd = temporaryFolder();
+  for (const [name, text] of Object.entries({ ...FILES, ...files }))
+    writeFileSync(join(cwd, name), text, { mode: 0o755 });
+  const args = ['drive', '--program', ...words.split(' ')];
+  const { status, stdout, stderr } = runPaxcheck(args, { cwd, env: { PATH: cwd } });
+  expect(existsSync(join(cwd, 'has-run'))).toBe(false);
+  return { status, message: (stdout + stderr).replaceAll(/\s+/g, ' ') };
+}
+
+describe.skipIf(process.platform === 'win32')('--program', () => {
+  test.each([
+    ['missing.py', /There is no file missing\.py.*init --template program/],
+    ['.', /There is no file \./],
+    ['adapter.rb', /does not end in \.py or \.go.*--template cluster/],
+    ['node.py', /node\.py is no adapter, because it does not call serve_program/],
+    ['node.go', /node\.go is no adapter, because it does not call ServeProgram/],
+    ['adapter.py -- python3 node.py', /Both --program and a command were given/],
+    ['adapter.py --module node.mjs', /Both --program and --module were given/],
+    ['adapter.py --role leader', /cannot be used with --role leader/],
+    ['adapter.py --role acceptor', /cannot be used with --role acceptor/],
+    ['adapter.py --maelstrom', /--program.*--maelstrom|--maelstrom.*--program/],
+    ['adapter.py --length 2', /--length/],
+  ])('%s is a usage error', (words, message) => {
+    expect(drive(words)).toEqual({ status: 64, message: expect.stringMatching(message) });
+  });
+
+  test.each(['', ' --role cluster', ' --role node'])('adapter.py%s looks for Python', (role) => {
+    expect(drive(`adapter.py${role}`)).toEqual({
+      status: 4,
+      message: expect.stringMatching(/Cannot run python3.*Put Python 3\.9 or later on the path/),
+    });
+  });
+
+  test('names a Python that refuses to run the layer', () => {
+    const python3 = '#!/bin/sh\necho it is version 3.8.10 >&2; exit 1\n';
+    expect(drive('adapter.py', { python3 })).toEqual({
+      status: 4,
+      message: expect.stringMatching(/Cannot use python3: it is version 3\.8\.10.*3\.9 or later/),
+    });
+  });
+});
