@@ -20,6 +20,7 @@ import (
 	"go/version"
 	"hash/crc32"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -96,9 +97,29 @@ func (b *programBuild) build() (err error) {
 		return errors.New(b.withRealPaths(string(output)))
 	}
 	if b.vets {
-		if output, err := b.goCommand("vet", "-overlay", overlay, "paxcheck").CombinedOutput(); err != nil {
-			return errors.New(b.withRealPaths(string(output)))
+		return b.vetLayer()
+	}
+	return nil
+}
+
+// vetLayer moves the package to a folder of the library that exists, because go vet enters it.
+func (b *programBuild) vetLayer() error {
+	const folderWithoutPackage = "container"
+	library := filepath.Join(b.tools.GOROOT, "src")
+	for _, path := range slices.Collect(maps.Keys(b.texts)) {
+		if filepath.Dir(path) == filepath.Join(library, "paxcheck") {
+			b.texts[filepath.Join(library, folderWithoutPackage, filepath.Base(path))] = b.texts[path]
 		}
+	}
+	overlay, err := b.writeOverlay()
+	if err != nil {
+		return err
+	}
+	// Some hooks return before the library's own code, and the runtime needs its pointer arithmetic.
+	vet := b.goCommand("vet", "-overlay", overlay, "-unreachable=false", "-unsafeptr=false",
+		folderWithoutPackage, "net", "os", "os/signal", "runtime", "syscall", "time")
+	if output, err := vet.CombinedOutput(); err != nil {
+		return errors.New(b.withRealPaths(string(output)))
 	}
 	return nil
 }
