@@ -1,10 +1,12 @@
 // Runs the scenarios against each language's host; see README.md.
 
+import { equal } from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
+import { readHost } from './host-files.js';
 import { findLanguages } from './languages.js';
 import { testLease } from './leases.js';
 import { Probe, type ProbeNode } from './probe.js';
@@ -66,6 +68,8 @@ for (const language of findLanguages(positionals)) {
       continue;
     }
     await runScenarios(name, probe.start, folder, {
+      "hello names the host's version": async ({ hello }) =>
+        equal(hello.hostVersion, readHost(name).version),
       ...SCENARIOS,
       ...(canWait && WAITING_SCENARIOS),
     });

@@ -659,21 +659,15 @@ export const ISOLATED_SCENARIOS: Scenarios = {
   'unsynced writes can also survive the process': keepWrites,
   'settings also reach a process of its own': listSettings,
   async 'hello asks for one process per node'({ hello }) {
-    deepEqual(
-      [hello.hostVersion, hello.caps],
-      [
-        9,
-        {
-          cluster: false,
-          crash: true,
-          display: true,
-          syncs: true,
-          clock: true,
-          settings: true,
-          unsynced: true,
-        },
-      ],
-    );
+    deepEqual(hello.caps, {
+      cluster: false,
+      crash: true,
+      display: true,
+      syncs: true,
+      clock: true,
+      settings: true,
+      unsynced: true,
+    });
   },
   async 'a restart resets globals, and keeps the disk and the clock'({ n1 }) {
     deepEqual(await n1.run(write('a', 1), SYNC, COUNT, COUNT, write('b', 2), SYNC), [1, 2]);
