@@ -1,16 +1,19 @@
-// Follows the guide to testing a program, in Python and Go. The sample must pass the guide's short
-// test. With --full, the generated test must also find a planted bug, and pass without it.
-// Arguments: PAXCHECK [--full]
+// Follows the guide to testing a program, in Python and Go, with a read-only copy of an installation.
+// The sample must pass a short test. With --full, the generated test must also find a planted bug,
+// replay its schedule, and pass without it.
+// Arguments: NODE_MODULES [--full]
 
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, lstatSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
-const [paxcheck, mode] = process.argv.slice(2);
-assert(paxcheck !== undefined, 'Arguments: PAXCHECK [--full]');
+const [installation, mode] = process.argv.slice(2);
+assert(installation !== undefined, 'Arguments: NODE_MODULES [--full]');
 
 const GUIDE = readFileSync(new URL('../../../docs/guides/programs.md', import.meta.url), 'utf8');
+const PASS = /CONFORMS[^]*Safety: +the nodes agreed[^]*Progress:[^]*Restarts:/;
 
 /** In each planted bug, a proposer ignores the votes that the promises report. */
 const LANGUAGES = [
@@ -18,9 +21,10 @@ const LANGUAGES = [
     name: 'python',
     requires: 'python3 --version',
     setup: 'python3 -m venv .venv && . .venv/bin/activate && python3 -m pip install --quiet pytest',
-    shortTest: /^npx paxcheck drive .* -- python3 .*/m,
-    generatedTest: /^python3 -m pytest .*/m,
+    guideCommand: /^(npx paxcheck drive .*)adapter\.py$/m,
+    adapter: 'paxos-program/paxos_adapter.py',
     sample: 'paxos-program/sample_node.py',
+    schedulesParent: '.',
     bug: `-                value = latest["value"] if latest["ballot"] else own_value
 +                value = own_value
 `,
@@ -29,44 +33,75 @@ const LANGUAGES = [
     name: 'go',
     requires: 'go version',
     setup: 'true',
-    shortTest: /^npx paxcheck drive .* -- go run .*/m,
-    generatedTest: /^go test .*/m,
+    guideCommand: /^(npx paxcheck drive .*)paxos\/adapter\.go$/m,
+    adapter: 'paxosprogram/sample/adapter.go',
     sample: 'paxosprogram/sample/paxos.go',
+    schedulesParent: 'paxosprogram',
     bug: `-\t\t\thighest, args.Value = promise.Vote.Ballot, promise.Vote.Value
 +\t\t\thighest = promise.Vote.Ballot
 `,
   },
 ];
 
-/** Returns a command of the guide, for the sample and for the paxcheck under test. */
-function commandOf(pattern) {
-  const command = pattern.exec(GUIDE)?.[0];
-  assert(command !== undefined, `The guide must have a command that matches ${pattern}`);
-  return command.replace('npx paxcheck', '"$PAXCHECK"').replace('../paxos', './sample');
+/** Root may write anywhere, unless it gives up that capability. */
+const OBEY_PERMISSIONS =
+  process.getuid() === 0 ? 'setpriv --bounding-set=-dac_override --inh-caps=-dac_override' : '';
+const canObeyPermissions = spawnSync(`${OBEY_PERMISSIONS} true`, { shell: true }).status === 0;
+
+/** The kernel renews `ctime` at any change. */
+const describeFiles = (folder) =>
+  ['', ...readdirSync(folder, { recursive: true }).sort()].map(
+    (name) => `${name}: ${lstatSync(join(folder, name)).ctimeMs}`,
+  );
+
+/** Where they can, Python and Node keep their compiled code there, in __pycache__ and dist/.cache. */
+function runWithReadOnlyModules(shell, command) {
+  if (!canObeyPermissions) {
+    console.log('skipped: a read-only node_modules, because root cannot use setpriv here');
+    return shell.run(command);
+  }
+  const modules = join(shell.folder, 'node_modules');
+  shell.run('chmod -R a-w node_modules');
+  try {
+    const before = describeFiles(modules);
+    const output = shell.run(`${OBEY_PERMISSIONS} env -u PYTHONDONTWRITEBYTECODE ${command}`);
+    assert.deepEqual(describeFiles(modules), before);
+    return output;
+  } finally {
+    shell.run('chmod -R u+w node_modules');
+  }
 }
 
-function checkGeneratedTest(shell, { setup, generatedTest, sample, bug }) {
-  const test = commandOf(generatedTest);
+function checkGeneratedTest(shell, test, { setup, sample, schedulesParent, bug }) {
   const path = join(shell.folder, sample);
   const original = readFileSync(path, 'utf8');
   shell.run(setup);
 
   applyDiff(path, bug);
   const report = shell.run(test, 1);
-  const reproduce = /Reproduce: paxcheck (.*)/.exec(report)?.[1];
+  const reproduce = /Reproduce: (paxcheck .*)/.exec(report)?.[1];
   assert(reproduce !== undefined, `The test must print a "Reproduce" line:\n${report}`);
-  assert.match(shell.run(`"$PAXCHECK" ${reproduce}`, 1), /^UNSAFE/m);
+  assert.match(shell.run(`npx ${reproduce}`, 1), /^UNSAFE/m);
+
+  const parent = join(shell.folder, schedulesParent);
+  cpSync(join(parent, 'paxos-failure.json'), join(parent, 'paxos-schedules/planted-bug.json'));
+  assert.match(shell.run(test, 1), /FAIL.*planted-bug\.json/, 'The test must replay the schedule.');
 
   writeFileSync(path, original);
-  assert.match(shell.run(test), /CONFORMS[^]*Untested/, 'A pass must show its report.');
+  assert.match(shell.run(test), PASS, 'A pass must show its report.');
 }
 
 for (const language of LANGUAGES) {
-  runIfInstalled(`the sample program in ${language.name}`, language.requires, () => {
+  const { name, requires, guideCommand, adapter } = language;
+  runIfInstalled(`the sample program in ${name}`, requires, () => {
     const shell = new UserShell(newFolder());
-    shell.run(`export PAXCHECK='${resolve(paxcheck)}'`);
-    shell.run(`"$PAXCHECK" init --template program --language ${language.name} --ci none`);
-    assert.match(shell.run(commandOf(language.shortTest)), /^CONFORMS[^]*races between threads/m);
-    if (mode === '--full') checkGeneratedTest(shell, language);
+    shell.run(`cp -RP '${resolve(installation)}' node_modules`);
+    const { next } = JSON.parse(
+      shell.run(`npx paxcheck init --template program --language ${name} --ci none --json`),
+    );
+    const command = guideCommand.exec(GUIDE)?.[1] + adapter;
+    assert.equal(next[0], command, 'init must suggest the command of the guide.');
+    assert.match(runWithReadOnlyModules(shell, `${command} --strict --random-runs 20`), PASS);
+    if (mode === '--full') checkGeneratedTest(shell, next.at(-1), language);
   });
 }

@@ -1,7 +1,7 @@
 // Follows docs/tutorial.md in an empty project. With --write, it updates the page's report.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -56,3 +56,11 @@ assert.match(
   /UNSAFE/,
   'The kept schedule must catch the bug if it returns.',
 );
+
+// Installing from a git URL takes minutes, so the guide to programs shares this installation.
+if (!isArchive) {
+  const script = join(import.meta.dirname, 'program-starters.mjs');
+  execFileSync(process.execPath, [script, join(shell.folder, 'node_modules')], {
+    stdio: 'inherit',
+  });
+}
