@@ -13,10 +13,10 @@ import { raftModule } from '../../subjects/nodes/raft.js';
 import { registerModule } from '../../subjects/registers/node.js';
 import { compareWithBaseline, compareWithOutcomes } from './modules.js';
 import { compareProcesses } from './processes.js';
-import { comparePrograms } from './programs.js';
+import { PROGRAM_BENCHMARKS, comparePrograms } from './programs.js';
 
 const USAGE = `usage: npm run bench:cluster -- [--rounds 3] [--runs 100] [--beside CHECKOUT]
-       npm run bench:cluster -- [--runs 100] --programs
+       npm run bench:cluster -- [--runs 100] --programs [${PROGRAM_BENCHMARKS.join(' | ')} ...]
        npm run bench:cluster -- [--rounds 3] [--timed] --per-slot
        npm run bench:cluster -- [--rounds 3] [--timed] [NAME=VALUE ...] MODULE ...
        npm run bench:cluster -- --detect [--timed] [--seeds 20] [--max-steps 1000000] [NAME=VALUE ...] MODULE ...`;
@@ -72,6 +72,7 @@ const namesModules = positionals.length > 0;
 const usesDefaults = !namesModules && !options['per-slot'];
 if (
   (options.detect && (!namesModules || options['per-slot'])) ||
+  (options.programs && !positionals.every((name) => PROGRAM_BENCHMARKS.includes(name))) ||
   !Object.values(counts).every((value) => Number.isInteger(value) && value > 0)
 ) {
   log(USAGE);
@@ -80,7 +81,7 @@ if (
 
 for (const line of describeHost(currentHostInfo())) print(line);
 if (options.programs) {
-  await comparePrograms(counts.runCount);
+  await comparePrograms(counts.runCount, positionals.length > 0 ? positionals : PROGRAM_BENCHMARKS);
   process.exit(0);
 }
 print(

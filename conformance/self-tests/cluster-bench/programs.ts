@@ -1,81 +1,144 @@
-/** Compares the sample of `init --template program` with the cluster starter on the same host. */
+/**
+ * Compares the sample of `init --template program` with the cluster starter on the same host, and
+ * times the default test of `drive --program` on the subjects in ../programs.
+ */
 
-import { symlinkSync } from 'node:fs';
+import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../../src/base/base.js';
+import { prepareProgram } from '../../../src/cli/drive/program/program.js';
+import type { ClusterReport } from '../../../src/drive/drive.js';
 import { REPO_ROOT, createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
-import { missingPrograms, runTool } from '../../../src/tools/bench/peers/tools.js';
+import { ToolError, missingPrograms, runTool } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
+import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
+import { PLANTED_BUGS } from '../programs/planted-bugs.js';
 import { MAX_SECONDS, findMissingGo, findPython, printRow, timeTest } from './processes.js';
 
-type Template = 'cluster' | 'program';
+const SUBJECTS = join(REPO_ROOT, 'conformance/self-tests/programs');
+
+type Subject = keyof typeof PLANTED_BUGS;
 
 interface Language {
   readonly name: string;
   readonly findMissing?: () => string | undefined;
-  /** Builds the template's sample in the project, and returns its command. */
-  readonly build: (template: Template, project: string) => string[] | Promise<string[]>;
+  /** Builds the cluster starter in the project, and returns its command. */
+  readonly buildStarter: (project: string) => string[] | Promise<string[]>;
+  readonly sampleAdapter: string;
+  readonly subjects: readonly Subject[];
+  /** Returns the subject's adapter, for which it may use the empty folder. */
+  readonly placeSubject: (subject: Subject, folder: string) => string;
 }
-
-const PYTHON_ADAPTERS = {
-  cluster: 'paxos-cluster/paxos_main.py',
-  program: 'paxos-program/paxos_adapter.py',
-};
 
 const LANGUAGES: readonly Language[] = [
   {
     name: 'python',
-    build: (template, project) => [
+    buildStarter: (project) => [
       'env',
       'PYTHONHASHSEED=0',
       findPython(),
-      join(project, PYTHON_ADAPTERS[template]),
+      join(project, 'paxos-cluster/paxos_main.py'),
     ],
+    sampleAdapter: 'paxos-program/paxos_adapter.py',
+    subjects: ['py_udp', 'py_http', 'py_asyncio'],
+    placeSubject: (subject) => join(SUBJECTS, `python/adapters/${subject}.py`),
   },
   {
     name: 'go',
     findMissing: findMissingGo,
-    async build(template, project) {
+    async buildStarter(project) {
       const node = join(project, 'node');
-      const [verb, source] = template === 'cluster' ? ['build', '.'] : ['program', './sample'];
-      const folder = join(project, `paxos${template}`);
-      if (template === 'cluster') await runTool(project, 'go', ['mod', 'init', 'paxos']);
-      await runTool(folder, 'go', ['run', './repeatable', verb, '-o', node, source]);
+      await runTool(project, 'go', ['mod', 'init', 'paxos']);
+      const build = ['run', './repeatable', 'build', '-o', node, '.'];
+      await runTool(join(project, 'paxoscluster'), 'go', build);
       return [node];
+    },
+    sampleAdapter: 'paxosprogram/sample/adapter.go',
+    subjects: ['go_rpc'],
+    placeSubject(subject, folder) {
+      const adapter = join(folder, 'paxos/adapter.go');
+      cpSync(join(SUBJECTS, 'go/subjects/go-rpc'), folder, { recursive: true });
+      cpSync(join(SUBJECTS, `go/adapters/${subject}.go`), adapter);
+      return adapter;
     },
   },
 ];
 
-export const comparePrograms = (runCount: number): Promise<void> =>
+interface Bench {
+  readonly stopwatch: Stopwatch;
+  readonly cli: string;
+  readonly newFolder: () => string;
+}
+
+async function compareSamples(
+  { stopwatch, cli, newFolder }: Bench,
+  { name, buildStarter, sampleAdapter }: Language,
+  runCount: number,
+): Promise<void> {
+  async function timeTemplate(template: 'cluster' | 'program'): Promise<number> {
+    const project = newFolder();
+    const init = ['init', `--template=${template}`, `--language=${name}`, '--ci=none'];
+    await runTool(project, process.execPath, [cli, ...init]);
+    // Both run as commands, so that they get the same search, and their builds do not count.
+    const command =
+      template === 'cluster'
+        ? await buildStarter(project)
+        : (await prepareProgram(join(project, sampleAdapter))).command;
+    const args = [`--random-runs=${runCount}`, '--', ...command];
+    const { cpuSeconds, seconds, steps } = await timeTest(stopwatch, cli, args);
+    const remark = `${count(steps)} steps, ${seconds.toFixed(1)} s elapsed`;
+    printRow(`${template} template`, cpuSeconds, remark);
+    return cpuSeconds;
+  }
+
+  print(`Samples in ${name}: ${count(runCount)} runs`);
+  const starterSeconds = await timeTemplate('cluster');
+  const ratio = (await timeTemplate('program')) / starterSeconds;
+  print(`  a run of the program costs ${ratio.toFixed(1)} times as much`);
+}
+
+async function timeVerdicts(
+  { stopwatch, cli }: Bench,
+  subject: Subject,
+  adapter: string,
+): Promise<void> {
+  await prepareProgram(adapter); // fills Go's cache
+  print(`Default test of ${subject}, to its verdict`);
+  for (const bug of ['', ...PLANTED_BUGS[subject]]) {
+    const args = [`BUG=${bug}`, process.execPath, cli, 'drive', '--json', '--program', adapter];
+    const { output, stderrTail, seconds, cpuSeconds } = await stopwatch.run({
+      command: 'env',
+      args,
+    });
+    const { verdict, reached } = JSON.parse(output || '{}') as Partial<ClusterReport>;
+    if (verdict === undefined || reached === undefined)
+      throw new ToolError(`${subject} got no verdict: ${stderrTail}${output}`);
+    printRow(
+      bug === '' ? 'correct' : `BUG=${bug}`,
+      cpuSeconds ?? NaN,
+      `${verdict}, ${count(reached.simulatedRuns)} simulated runs, ${seconds.toFixed(1)} s elapsed`,
+    );
+  }
+}
+
+export const PROGRAM_BENCHMARKS: readonly string[] = ['samples', ...Object.keys(PLANTED_BUGS)];
+
+/** `names` are some of `PROGRAM_BENCHMARKS`. */
+export const comparePrograms = (runCount: number, names: readonly string[]): Promise<void> =>
   withStopwatch(MAX_SECONDS, async (stopwatch, { newFolder }) => {
     const copy = newFolder();
-    const cli = createBuiltCopy(copy, log);
-    symlinkSync(join(REPO_ROOT, 'conformance'), join(copy, 'conformance')); // for the templates
-
-    async function timeTemplate({ name, build }: Language, template: Template): Promise<number> {
-      const project = newFolder();
-      const init = ['init', `--template=${template}`, `--language=${name}`, '--ci=none'];
-      await runTool(project, process.execPath, [cli, ...init]);
-      const args = [`--random-runs=${runCount}`, '--', ...(await build(template, project))];
-      const { cpuSeconds, seconds, steps } = await timeTest(stopwatch, cli, args);
-      printRow(
-        `${template} template`,
-        cpuSeconds,
-        `${count(steps)} steps, ${seconds.toFixed(1)} s elapsed`,
-      );
-      return cpuSeconds;
-    }
+    const bench: Bench = { stopwatch, newFolder, cli: createBuiltCopy(copy, log) };
+    symlinkSync(join(REPO_ROOT, 'conformance'), join(copy, 'conformance')); // for templates and layers
 
     for (const language of LANGUAGES) {
       const missing =
         missingPrograms({ python3: 'python3', time: 'time' }) ?? language.findMissing?.();
-      const work = missing === undefined ? `${count(runCount)} runs` : `skipped: ${missing}`;
-      print(`Samples in ${language.name}: ${work}`);
-      if (missing !== undefined) continue;
-      const starterSeconds = await timeTemplate(language, 'cluster');
-      const programSeconds = await timeTemplate(language, 'program');
-      print(
-        `  a run of the program costs ${(programSeconds / starterSeconds).toFixed(1)} times as much`,
-      );
+      if (missing !== undefined) {
+        print(`Programs in ${language.name}: skipped: ${missing}`);
+        continue;
+      }
+      if (names.includes('samples')) await compareSamples(bench, language, runCount);
+      for (const subject of language.subjects.filter((each) => names.includes(each)))
+        await timeVerdicts(bench, subject, language.placeSubject(subject, newFolder()));
     }
   });

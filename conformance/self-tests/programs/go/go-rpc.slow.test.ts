@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { PLANTED_BUGS } from '../planted-bugs.js';
 import { Project, canBuild } from './project.js';
 
 describe.skipIf(!canBuild)('go-rpc', { timeout: 900_000 }, () => {
@@ -38,23 +39,21 @@ describe.skipIf(!canBuild)('go-rpc', { timeout: 900_000 }, () => {
     expect(status).toBe(0);
   });
 
-  test.each([
-    ['anyvote', 1],
-    ['anyvote', 2],
-    ['raise', 1],
-    ['raise', 2],
-  ])('has the bug %s found in 300 runs of seed %i, and replayed', (bug, seed) => {
-    const schedule = join(temporaryFolder(), 'failure.json');
-    const found = drive(
-      bug,
-      '--random-runs=300',
-      '--max-schedules=0',
-      `--seed=${seed}`,
-      `--save=${schedule}`,
-    );
-    for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)]) {
-      expect(stdout).toMatch(/^UNSAFE .*agreement/s);
-      expect(status).toBe(1);
-    }
-  });
+  test.each(PLANTED_BUGS.go_rpc.flatMap((bug) => [1, 2].map((seed) => [bug, seed] as const)))(
+    'has the bug %s found in 300 runs of seed %i, and replayed',
+    (bug, seed) => {
+      const schedule = join(temporaryFolder(), 'failure.json');
+      const found = drive(
+        bug,
+        '--random-runs=300',
+        '--max-schedules=0',
+        `--seed=${seed}`,
+        `--save=${schedule}`,
+      );
+      for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)]) {
+        expect(stdout).toMatch(/^UNSAFE .*agreement/s);
+        expect(status).toBe(1);
+      }
+    },
+  );
 });

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { PLANTED_BUGS } from '../planted-bugs.js';
 import { canRunPrograms, pathOf } from './layer.js';
 
 const MAX_SECONDS = 1800;
 
-const PROGRAMS = [
-  { name: 'py_udp', bugs: ['adopt', 'stale'] },
-  { name: 'py_http', bugs: ['adopt', 'forget'] },
-  { name: 'py_asyncio', bugs: ['last', 'promise'] },
-];
+const PROGRAMS = (['py_udp', 'py_http', 'py_asyncio'] as const).map((name) => ({
+  name,
+  bugs: PLANTED_BUGS[name],
+}));
 
 interface Report {
   verdict: string;

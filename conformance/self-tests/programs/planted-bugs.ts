@@ -1,0 +1,7 @@
+/** The values of the variable BUG that plant a bug in each subject, by its adapter's name. */
+export const PLANTED_BUGS = {
+  py_udp: ['adopt', 'stale'],
+  py_http: ['adopt', 'forget'],
+  py_asyncio: ['last', 'promise'],
+  go_rpc: ['anyvote', 'raise'],
+} as const;
