@@ -540,6 +540,14 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(await request(network, 'd', 20_000)).toEqual(['d at 35']);
     });
 
+    test('is left alone between one call and the next, where it has no timer yet', async () => {
+      const network = await connectToEcho('300ms');
+      await network.n1.type('undecided keep-asking hello');
+      expect(await request(network, 'b', 3000)).toEqual([]);
+      await network.wait(3000);
+      expect(network.n1.lines).toEqual(['ok', 'b at 0']);
+    });
+
     test.each([
       ['decide', 5],
       ['slow', 6],

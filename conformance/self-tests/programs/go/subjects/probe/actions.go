@@ -74,6 +74,12 @@ var socketActions = map[string]func(string) any{
 		write(connection, text)
 		return read(connection)
 	},
+	"keep-asking": func(text string) any {
+		for {
+			write(connection, text)
+			read(connection)
+		}
+	},
 	"answer-datagram": func(string) any {
 		socket, buffer := must(net.ListenPacket("udp", ":8500")), make([]byte, 100)
 		size, from, err := socket.ReadFrom(buffer)
