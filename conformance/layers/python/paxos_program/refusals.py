@@ -24,6 +24,11 @@ _FILE_ADVICE = (
     "a relative path, which leads into the node's folder"
 )
 
+_DESCRIPTOR_ADVICE = (
+    "a system call on a descriptor that is closed, or is a simulated socket's. If it is "
+    "a socket's, use the socket's methods instead"
+)
+
 # The layer's errors on files, which the program may quote at any later time.
 _file_errors: set[str] = set()
 
@@ -55,6 +60,8 @@ def advise_on_error(error: BaseException) -> str | None:
         if _is_simulated(link) or _quotes_file_error(text):
             # A later error may quote this one.
             causes = [cause for cause in causes if cause not in text]
+        elif getattr(link, "errno", None) == errno.EBADF:
+            advice = _DESCRIPTOR_ADVICE
         elif _MISSING in text and (folder := _find_unseen_folder(text)):
             advice = (
                 f"C code's use of the project's folder {folder}, which it cannot see. "

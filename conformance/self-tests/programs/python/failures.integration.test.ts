@@ -68,6 +68,25 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     });
   });
 
+  test("is excused by an HTTP error, although that has a file's name too", async () => {
+    const fail = 'raise HTTPError("http://peer/", 500, "no quorum", {}, open(__file__))';
+    const node = nodeWith('from urllib.error import HTTPError', inThread(`time.sleep(1); ${fail}`));
+    expect(lines(...(await node.start()))).toContain('HTTP Error 500');
+    expect(node.uncaught.take()).toEqual([]);
+  });
+
+  test('cannot connect to a broadcast address, and does not send from one', async () => {
+    const node = nodeWith(
+      'print(socket.socket().connect_ex(("255.255.255.255", 8000)) == __import__("errno").ENETUNREACH)',
+      'sock = socket.socket(type=socket.SOCK_DGRAM)',
+      'sock.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)',
+      'sock.bind(("255.255.255.255", 8000))',
+      'sock.sendto(b"hello", ("255.255.255.255", 8000))',
+      'print(sock.recvfrom(9)[1][0].endswith(".255"))',
+    );
+    expect(await node.start()).toEqual(['True', 'False']);
+  });
+
   test('cannot have lost a call before its first input', async () => {
     const node = nodeWith(LOSE_CALL);
     await node.start();

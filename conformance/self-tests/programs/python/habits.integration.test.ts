@@ -130,6 +130,14 @@ const HABITS: Record<string, string[]> = {
     '    time.sleep(0.03)',
     'print(sorted("abc", key=os.path.getctime))',
   ],
+  "a socket's flags through fcntl": [
+    'import fcntl',
+    'sock = socket.socket()',
+    'fcntl.fcntl(sock, fcntl.F_SETFD, fcntl.fcntl(sock, fcntl.F_GETFD) | fcntl.FD_CLOEXEC)',
+    'for flag in 0, os.O_NONBLOCK:',
+    '    fcntl.fcntl(sock.fileno(), fcntl.F_SETFL, flag)',
+    '    print(fcntl.fcntl(sock, fcntl.F_GETFL) & os.O_NONBLOCK == flag)',
+  ],
   'a port by the name of its service': [
     'try: print(socket.getaddrinfo("127.0.0.1", "http")[0][4])',
     'except OSError: print("this machine lists no services")',
