@@ -47,13 +47,16 @@ export interface DriverErrorContext {
   readonly isHostLimit?: boolean | undefined;
   /** True if the node lives on after this error, as does its adapter. */
   readonly isUncaught?: boolean | undefined;
+  readonly hidesCommand?: boolean;
 }
 
 /** The adapter failed. This says nothing about the correctness of the implementation behind it. */
 export class DriverError extends Error {
   override readonly name = 'DriverError';
   hint: string;
-  command: string | undefined;
+  readonly command: string | undefined;
+  /** True if the last command would mean nothing to the user. */
+  hidesCommand: boolean;
   readonly stderr: readonly string[];
   readonly exitStatus?: string | number | undefined;
   reported: string | undefined;
@@ -76,6 +79,7 @@ export class DriverError extends Error {
     this.reported = context.reported;
     this.isHostLimit = context.isHostLimit;
     this.isUncaught = context.isUncaught;
+    this.hidesCommand = context.hidesCommand ?? context.isUncaught === true;
   }
 
   blameHost(advice?: string): void {
@@ -83,11 +87,14 @@ export class DriverError extends Error {
     this.hint = advice === undefined ? HOST_LIMIT_HINT : `${advice} ${HOST_LIMIT_HINT}`;
   }
 
-  /** Rewords a limit for the author of a program, who has never seen the driver's commands. */
-  blameLayer(): void {
-    this.message = this.reported ?? this.message;
-    this.command = undefined;
-    this.hint = LAYER_LIMIT_HINT;
+  /** Rewords a layer's error for the author of a program, who has never seen the driver's commands. */
+  rewordForProgram(): void {
+    if (this.reported === undefined || this.isUncaught === true) return;
+    this.message = this.isHostLimit
+      ? this.reported
+      : `The adapter has failed with ${this.reported}`;
+    this.hint = this.isHostLimit ? LAYER_LIMIT_HINT : 'Fix that error in the adapter.';
+    this.hidesCommand = true;
   }
 }
 

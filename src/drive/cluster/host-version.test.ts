@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { NodeResponder } from '../adapter/module/node.js';
-import { adviseHostUpdate, listUntestedByHost } from './host-version.js';
+import { adviseHostUpdate, adviseOnCopiedLayer, listUntestedByHost } from './host-version.js';
 import { driveClusterModule } from './search/drive.js';
 
 const FIRST_JAVA_HOST: HelloAnswer = {
@@ -15,6 +15,14 @@ const FIRST_JAVA_HOST: HelloAnswer = {
 test('a host without a version is told what it leaves untested, and how to update', () => {
   expect(listUntestedByHost(FIRST_JAVA_HOST).join()).toContain('assert statements');
   expect(adviseHostUpdate(FIRST_JAVA_HOST).join()).toContain('paxcheck init --template cluster');
+});
+
+test.each([
+  [{ sockets: true }, 1],
+  [{ sockets: true, confined: false }, 0],
+  [{}, 0],
+])('a host with %j is called an outdated layer %i times', (caps, count) => {
+  expect(adviseOnCopiedLayer({ ...FIRST_JAVA_HOST, hostVersion: 9, caps })).toHaveLength(count);
 });
 
 test('an old host is told what each later version tests', () => {

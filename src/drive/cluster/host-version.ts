@@ -3,7 +3,6 @@
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };
-const SHIPPED_VERSION = 9;
 
 /**
  * What each version of the hosts made testable, in every language unless it names one. Version 6
@@ -57,7 +56,7 @@ export function adviseHostUpdate(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
   return listUntestedByHost(hello).length > 0
     ? [
-        `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships version ${SHIPPED_VERSION}. ` +
+        `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships a newer one. ` +
           'Run "paxcheck init --template cluster", which says how to replace it.',
       ]
     : [];

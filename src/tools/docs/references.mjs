@@ -18,6 +18,7 @@ const EXAMPLE_NAMES = [
   'my-model.ts',
   'my-test.ts',
   'paxcheck/acceptor.py',
+  'paxos/adapter.go',
   'paxos.mjs',
   'peer.mjs',
   'property.test.mjs',

@@ -57,7 +57,7 @@ export async function whileBuilding<Result>(
 
 export const buildError = (output: string): DriverError =>
   new DriverError(
-    'ADAPTER_NOT_FOUND',
+    'ADAPTER_ERROR',
     `The program cannot be built with its adapter:\n${output.trimEnd()}`,
     {},
     'Fix that, and run this command again.',

@@ -71,6 +71,7 @@ function answerProgress(report: ClusterReport): string {
 function answerRestarts(report: ClusterReport, facts: ProgramFacts): string {
   const { findings, bounds, reached, replay } = report;
   const { writtenFiles, restartOptions } = facts;
+  if (!report.tested && reached.restarts === 0) return 'not tested';
   if (bounds.restarts === 'none')
     return writtenFiles === undefined
       ? `not tested, because the adapter says ${restartOptions.never}`

@@ -57,6 +57,8 @@ export function listNextSteps(
   const { outcomesOnly } = harness.hosts.hello;
   // The other verdicts do not rest on the gaps, and so their summaries name none.
   const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
+  // A program starts with a run without faults, which needs little time to decide.
+  const mayHaveLackedTime = needsTime && !evidence.tested && harness.options.program === undefined;
   return [
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
     ...adviseOnCopiedLayer(harness.hosts.hello),
@@ -83,7 +85,7 @@ export function listNextSteps(
           ),
         ]
       : []),
-    ...(decisiveGaps.some(({ voidsTest }) => voidsTest) || (needsTime && !evidence.tested)
+    ...(decisiveGaps.some(({ voidsTest }) => voidsTest) || mayHaveLackedTime
       ? []
       : suggestNextSteps(common, findings, results)),
     ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),

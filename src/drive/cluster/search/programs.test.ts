@@ -185,6 +185,20 @@ describe('safety comes first', () => {
     expect([report.tested, report.reached.simulatedRuns]).toEqual([false, 20]);
     expect(answersOf(report).Safety).toMatch(/^not tested/);
   });
+
+  test('so is one that runs out of time first', async () => {
+    const caps = { mayStoreNothing: true };
+    const report = await drive({ isMute: true, caps }, { isLate: () => true });
+    expect(report.next.join()).toMatch(/--max-seconds.*hands each request to the program/);
+    expect(answersOf(report).Restarts).toBe('not tested');
+  });
+
+  test('an exception that prevents every decision heads the report', async () => {
+    let isLate = false;
+    const options = { isLate: () => isLate, notify: () => void (isLate = true) };
+    const report = await drive({ isMute: true, raises: atAccept }, options);
+    expect(describeClusterReport(report)[0]).toMatch(/^FAILED .*KeyError: 3/);
+  });
 });
 
 test('a pass fits in a dozen lines, and --verbose adds the counts', async () => {
