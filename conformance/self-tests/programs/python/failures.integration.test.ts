@@ -9,6 +9,8 @@ const nodeWith = (...main: string[]): LoneNode => new LoneNode({ main: lines(...
 
 const ECHO = 'for line in sys.stdin: print(line.strip())';
 const TYPE_REQUESTS = 'node.on_request = node.run("main.py").type';
+const SEND = 'socket.socket(type=socket.SOCK_DGRAM).sendto(b"prepare", ("localhost", 8000))';
+const TIME_OUT = 'threading.Event().wait(1)';
 const LOSE_CALL = 'raise ConnectionResetError("gone")';
 
 const inMainThread = (line: string): string => lines('def work():', `    ${line}`, 'work()');
@@ -57,12 +59,12 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     });
 
     test('only prints its traceback if a lost call explains it', async () => {
-      const printed = await nodeWith(wrap(`time.sleep(1); ${LOSE_CALL}`)).start();
+      const printed = await nodeWith(wrap(`${TIME_OUT}; ${LOSE_CALL}`)).start();
       expect(lines(...printed)).toMatch(/in work.*ConnectionResetError: gone/s);
     });
 
     test('is not excused by a missing file, although that is an OSError too', async () => {
-      const node = nodeWith(wrap('time.sleep(1); open("peers.txt")'));
+      const node = nodeWith(wrap(`${TIME_OUT}; open("peers.txt")`));
       await node.start();
       expect(node.uncaught.take()).toEqual([expect.stringMatching(/^FileNotFoundError/)]);
     });
@@ -85,6 +87,23 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       'print(sock.recvfrom(9)[1][0].endswith(".255"))',
     );
     expect(await node.start()).toEqual(['True', 'False']);
+  });
+
+  test.each([
+    ['has only slept', 'time.sleep(1)', 1],
+    ['has slept after a message', `${SEND}; time.sleep(1)`, 0],
+    ['has been refused', 'time.sleep(1); socket.socket().connect_ex(("localhost", 8000))', 0],
+  ])('that %s reports an error of its own class accordingly', async (_, earlier, count) => {
+    const node = nodeWith('class NoQuorum(Exception): pass', earlier, 'raise NoQuorum()');
+    await node.start();
+    expect(node.uncaught.take()).toHaveLength(count);
+  });
+
+  test('cannot sync a file that it has closed', async () => {
+    const main = ['with open("state", "w") as file: number = file.fileno()', 'os.fsync(number)'];
+    const node = nodeWith(...main);
+    await node.start();
+    expect(node.uncaught.take()).toEqual([expect.stringContaining('Bad file descriptor')]);
   });
 
   test('cannot have lost a call before its first input', async () => {
@@ -188,6 +207,8 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       ['print("promise"', 'SyntaxError'],
       ['import ballots', 'ModuleNotFoundError'],
       ['{}.ballots()', 'AttributeError'],
+      ['{}.thread', 'AttributeError'],
+      ['Queue()', 'NameError'],
       ['raise ValueError("bad name \'thread\'")', 'ValueError'],
     ])('is not suspected behind an ordinary mistake: %s', async (main, error) => {
       const node = nodeWith(main);

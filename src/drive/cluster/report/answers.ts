@@ -34,6 +34,7 @@ function answerSafety(report: ClusterReport): string {
       (violation.verdict === 'unsafe' ? 'violated: ' : 'in doubt: ') +
       describeScheduleFailure(shownRunOf(violation))
     );
+  if (replay?.mismatch !== undefined) return 'not tested, because the schedule does not fit';
   if (!tested) return 'not tested, because no node reported a decision';
   const limit = comparesOnlyDecisions(rules) ? '; only decisions were compared' : '';
   if (replay !== undefined) return `the nodes agreed in this schedule${limit}`;
@@ -75,7 +76,7 @@ function answerRestarts(report: ClusterReport, facts: ProgramFacts): string {
   if (bounds.restarts === 'none')
     return writtenFiles === undefined
       ? `not tested, because the adapter says ${restartOptions.never}`
-      : `not tested, because the program writes no file; ${restartOptions.always} forces them`;
+      : `not tested, because the program writes no file after its start; ${restartOptions.always} forces them`;
   const [failure] = findings;
   if (failure === undefined)
     return reached.restarts > 0

@@ -83,6 +83,8 @@ describe('an uncaught exception', () => {
     expect(output).toContain('  at handle');
     await expect(replay({ raises: atAccept }, report)).rejects.toThrow('KeyError: 3');
     expect((await replay({}, report)).verdict).toBe('conforms');
+    const misfit = { ...recordedScheduleOf(report.findings[0]!, report), clocks: { drift: 0.1 } };
+    expect(answersOf(await drive({}, { replay: misfit })).Safety).toMatch(/^not tested.*not fit/);
   });
 
   test('hides no disagreement that follows it, in a search or a replay', async () => {
@@ -133,7 +135,9 @@ describe('restarts', () => {
   test.each([undefined, 'start'] as const)('are left out if it writes at: %s', async (writesAt) => {
     const report = await drive({ caps, bug: 'forgets-promise', ...(writesAt && { writesAt }) });
     expect([report.verdict, report.reached.restarts]).toEqual(['conforms', 0]);
-    expect(answersOf(report).Restarts).toMatch(/writes no file; "caps": {"crash": True} forces/);
+    expect(answersOf(report).Restarts).toMatch(
+      /writes no file after its start; "caps": {"crash": True} forces/,
+    );
   });
 
   test('can be ended, as a failure after one says', async () => {
