@@ -84,8 +84,10 @@ describe('the report on a module', { tags: 'long' }, () => {
   });
 
   test('says that no value can be chosen if the acceptor refuses the promised ballot', async () => {
-    const { verdict, summary } = await driveModule(acceptorWith(1), 'm', BOUNDS);
+    const report = await driveModule(acceptorWith(1), 'm', BOUNDS);
+    const { verdict, summary } = report;
     expect([verdict, summary]).toEqual(['deviates', expect.stringContaining('can never choose')]);
+    expect(describeAnyReport(report, {})[0]).toMatch(/^STUCK/);
   });
 });
 

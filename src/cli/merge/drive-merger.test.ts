@@ -40,6 +40,14 @@ describe('merging the shards of a cluster search', () => {
     });
   });
 
+  it.each([
+    ['stuck', /^STUCK/],
+    ['ballot-owned', /^DEVIATES/],
+  ])('heads a finding of %s as its shard does', (rule, heading) => {
+    const failing = job('2/2', { verdict: 'deviates', findings: [{ rule, verdict: 'deviates' }] });
+    expect(describeMergedDrive(merge(job('1/2'), failing))[0]).toMatch(heading);
+  });
+
   it('says if no shard compared more than decisions', () => {
     const rules = [{ id: 'promise-kept', exercised: 1, result: 'kept' }];
     expect(merge(job('1/2'), job('2/2')).summary).toContain('only decisions');

@@ -89,12 +89,20 @@ export const hidesProgress = ({ hosts: { hello }, statistics, reached }: Cluster
 const PROGRAM_GUIDE = 'docs/guides/programs.md';
 
 /** The advice for nodes that reported no decision. */
-export function adviseDecisionEvents(hello: JudgedHello): string {
-  const { adoptsWholeLog, hasSlots, hasMutableValue } = driveProfileOf(hello);
+export function adviseDecisionEvents({ hosts, statistics }: ClusterHarness): string {
+  const hello: JudgedHello = hosts.hello;
+  const { adoptsWholeLog, hasSlots, hasMutableValue, completionKinds } = driveProfileOf(hello);
   if (hello.caps?.sockets === true)
     return (
       'Check that the adapter hands each request to the program, that it maps every address to ' +
       `the right node, and that it reports decisions: see ${PROGRAM_GUIDE}#if-it-does-not-run.`
+    );
+  const hasVoters = statistics.voters.size > 0;
+  const declared = hello.complete?.find((kind) => completionKinds.includes(kind));
+  if (declared !== undefined && hasVoters)
+    return (
+      `The nodes take part in ballots, and "${declared}" is listed under "complete", so they seem ` +
+      'never to get that far. Look for the message after which they stop, such as the last reply of a quorum.'
     );
   if (hello.outcomesOnly && hasMutableValue)
     return 'Make the nodes report each answer to a client as {"kind":"returned","op":...,"value":...}.';
@@ -103,7 +111,7 @@ export function adviseDecisionEvents(hello: JudgedHello): string {
   if (adoptsWholeLog)
     return 'Make the nodes report the promise, accept, accepted and decided events of spec/whole-logs.md.';
   return (
-    'Make the nodes report events. At a minimum, report ' +
+    (hasVoters ? 'Also report ' : 'Make the nodes report events. At a minimum, report ') +
     `{"kind":"decided",${hasSlots ? '"slot":...,' : ''}"value":...} when a node learns a decision.`
   );
 }
@@ -120,14 +128,17 @@ export const adviseDamagedCommand = (hello: JudgedHello): string =>
 
 /** The advice for nodes that do not declare their proposals and votes complete. */
 export function adviseProtocolEvents(
-  hello: HelloAnswer,
+  { hosts: { hello }, statistics }: ClusterHarness,
   reason = 'Otherwise a bug is detected only in the few runs that end in conflicting decisions.',
 ): string {
-  if (hello.caps?.sockets === true)
+  const hasVoters = statistics.voters.size > 0;
+  if (hello.caps?.sockets === true && !hasVoters)
     return `If you can, also report promises and votes: see ${PROGRAM_GUIDE}#report-more-events. ${reason}`;
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
   const advice =
-    'Report every promise, accept and accepted event, and list these kinds ' +
+    (hasVoters
+      ? 'If the nodes report every promise, accept and accepted event, list these kinds '
+      : 'Report every promise, accept and accepted event, and list these kinds ') +
     `under "complete" in ${new Terms(hello).place}. ${reason}`;
   return hasSlots && !adoptsWholeLog
     ? `${advice} For Raft or Viewstamped Replication, first change "profiles" to ["whole-log"] ` +

@@ -105,7 +105,7 @@ export function describeShortfall(
   if (replayed === undefined && !hasDecided)
     return {
       reason: describeNoDecision(harness),
-      remedy: adviseDecisionEvents(harness.hosts.hello),
+      remedy: adviseDecisionEvents(harness),
     };
   if (lackOfEvidence === null) return undefined;
   return { reason: lackOfEvidence, ...(!lacksKinds && { remedy: adviseMoreRuns(harness) }) };

@@ -67,7 +67,7 @@ export function listNextSteps(
       ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
       : []),
     ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(harness)
-      ? [adviseProtocolEvents(harness.hosts.hello)]
+      ? [adviseProtocolEvents(harness)]
       : []),
     ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${lackOfEvidence}.`] : []),
     ...new Set([
@@ -80,7 +80,7 @@ export function listNextSteps(
     ...(!outcomesOnly && hasIncompletePhase2Log(harness) && findings.some(lacksVotes)
       ? [
           adviseProtocolEvents(
-            harness.hosts.hello,
+            harness,
             'The report can then name the step that causes this failure.',
           ),
         ]
@@ -126,7 +126,7 @@ function suggestNextSteps(
           : ' The failure may hide a disagreement; add --keep-going to search past it.'),
     ];
   const { hello } = results.harness.hosts;
-  if (!tested) return [adviseDecisionEvents(hello), ...adviseRealTimers(hello)];
+  if (!tested) return [adviseDecisionEvents(results.harness), ...adviseRealTimers(hello)];
   if (findings.some(({ differs }) => differs !== undefined))
     return [
       'Make the nodes deterministic (clocks, random numbers, ' +

@@ -18,6 +18,8 @@ import { listUnjudgedChecks } from './unjudged-checks.js';
 /** Event kinds that must be reported completely for all rules to be checked. */
 const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
+const LOST_REQUESTS = 'lost requests (one may go unanswered, as long as later ones complete)';
+
 export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
   const { harness, replayed, coverage } = results;
   const { testedValues = [], refusals = [] } = coverage.values ?? {};
@@ -67,6 +69,7 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
       .sort(),
     ...listUncheckedReads(hello, reached),
     ...listUncheckedLiveness(results),
+    ...(driveProfileOf(hello).isSingleDecree ? [] : [LOST_REQUESTS]),
     ...listUnjudgedChecks(reached),
     ...(replayed?.run.checks?.some(({ kind }) => kind === 'not run')
       ? [
