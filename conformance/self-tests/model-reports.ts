@@ -10,9 +10,11 @@ import { loadModelRuns } from '../../src/web/playback/model-file.js';
 
 export function reportsOf<S, A>(
   protocol: Protocol<S, A>,
+  exhaust = false,
 ): { text: string; json: object; page: string } {
   const model = withStuckStates(moduleModel(protocol, 'model.ts', {}));
-  const report = { model, seconds: 0, result: exploreProtocol(protocol, { watchesFields: true }) };
+  const result = exploreProtocol(protocol, { watchesFields: true, exhaust });
+  const report = { model, seconds: 0, result };
   const json = exploreJson(report);
   const bytes = new TextEncoder().encode(JSON.stringify(json));
   const text = describeExploration(report).join(' ').replaceAll(/\s+/g, ' ');

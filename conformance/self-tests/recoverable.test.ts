@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import paxosRetry from '../../docs/examples/paxos-retry.js';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
-import type { NodeGroup, NodeState } from '../../model/nodes/types.js';
+import type { NodeContext, NodeGroup, NodeState } from '../../model/nodes/types.js';
 import type { RecoverableProperty } from '../../model/protocol.js';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { sampleOf } from '../../src/testing/sample.js';
@@ -73,11 +73,11 @@ describe('a slip in a model with a recoverable property', () => {
   }
 
   it('is named if the goal misspells a field', () => {
-    expect(reportOf('dome', (state) => state)).toMatch(/^UNSAFE.*missing field dome/);
+    expect(reportOf('dome', (state) => state)).toMatch(/^STUCK.*missing field dome/);
   });
 
   it('is named if only the recovery reads a dropped field', () => {
-    expect(reportOf('done', () => ({ done: false }))).toMatch(/^UNSAFE.*missing field ready/);
+    expect(reportOf('done', () => ({ done: false }))).toMatch(/^STUCK.*missing field ready/);
   });
 
   it('is refused if it misspells spare', () => {
@@ -151,7 +151,7 @@ describe('a recovery with nodes down', () => {
     const allPromise: Goal = ({ nodes }, ...down) =>
       Object.entries(nodes.acceptors).every(([name, promised]) => promised || down.includes(name));
     expect(reportsOf(poll(3, { acceptors: 2 }, (state) => allPromise(state))).text).toMatch(
-      /^UNSAFE.*\(state, \.\.\.down\)/,
+      /^STUCK.*\(state, \.\.\.down\)/,
     );
     expect(exploreProtocol(poll(3, { acceptors: 2 }, allPromise))).toMatchObject({
       verdict: 'conforms',
@@ -213,7 +213,7 @@ describe('reports on everyRun', () => {
     ['staleSenders', 'probably has a livelock.*seem to repeat.*but no proof.*"spare: 10"'],
   ] as const)('finds %s', (bug, ending) => {
     expect(reportsOf(paxosRetry({ bug, everyRun: true })).text).toMatch(
-      new RegExp(`^UNSAFE.*${ending}`),
+      new RegExp(`^STUCK.*${ending}`),
     );
   });
 
@@ -252,5 +252,108 @@ describe('reports on everyRun', () => {
       '↻ b → a: ball',
     ]);
     expect(describeStep(3).paragraphs).toEqual([expect.stringContaining('Steps 2 to 3')]);
+  });
+});
+
+describe('the heading of a model that lacks progress', () => {
+  const add = (count: number) => (count < 3 ? { state: count + 1 } : undefined);
+  const reportOn = (
+    tests: Partial<Record<'recoverable' | 'state' | 'possibility', (count: number) => boolean>>,
+    exhaust = false,
+  ) =>
+    reportsOf(
+      nodeProtocol<{ counters: number }, never>({
+        nodes: { counters: { names: ['n'], initial: 0, steps: { add } } },
+        properties: Object.entries(tests).map(([kind, test]) => ({
+          name: kind,
+          kind: kind as 'state',
+          holds: ({ nodes }: NodeState<{ counters: number }, never>) => test(nodes.counters.n!),
+        })),
+      }),
+      exhaust,
+    );
+  const never = () => false;
+  const belowThree = (count: number) => count < 3;
+  const headlineOn = (page: string) => playbackOfModelRun(JSON.parse(page).model.runs[0]).headline;
+
+  it('is STUCK in the text and on the page, and warns that safety is still open', () => {
+    const { text, json, page } = reportOn({ recoverable: never, state: belowThree });
+    expect(text).toMatch(/^STUCK.*Add --continue/);
+    expect(headlineOn(page)).toMatch(/^STUCK/);
+    expect(json).toMatchObject({ verdict: 'unsafe' });
+  });
+
+  it('is UNSAFE if an invariant fails too, although its run is longer', () => {
+    const { text, page } = reportOn({ recoverable: never, state: belowThree }, true);
+    expect(text).toMatch(/^UNSAFE model.ts: state is violated/);
+    expect(headlineOn(page)).toMatch(/^Counterexample: state/);
+  });
+
+  it('does not depend on a possibility', () => {
+    const { text } = reportOn({ recoverable: never, possibility: never, state: () => true }, true);
+    expect(text).toMatch(/^STUCK/);
+    expect(text).not.toContain('may fail in others');
+    expect(reportOn({ possibility: never }).text).toMatch(/^DEVIATES/);
+  });
+
+  it('says that the goal holds if only an invariant is missing', () => {
+    expect(reportOn({ recoverable: (count) => count === 3 }).text).toMatch(
+      /^INCONCLUSIVE model.ts: recoverable holds, but safety is untested/,
+    );
+  });
+});
+
+describe('the period of a livelock', () => {
+  type Local = { readonly round: number; readonly isDone: boolean };
+
+  /** Each round has two steps. In round `last`, the server finishes in the given way. */
+  function retries(last: number, ending: 'flag' | 'return', spare = 3) {
+    const initial = { round: 0, isDone: false };
+    const nodes: NodeGroup<Local, { type: string }, NodeContext> = {
+      names: ['client', 'server'],
+      initial,
+      steps: {
+        retry: ({ round }, { self, within }) =>
+          self === 'client' && within(round + 1, 1)
+            ? {
+                state: { ...initial, round: round + 1 },
+                send: { to: 'server', message: { type: 'ask' } },
+              }
+            : [],
+      },
+      receive({ round: before, isDone }, { type }) {
+        if (type === 'return') return [];
+        const round = before + 1;
+        return round === last && ending === 'return'
+          ? { state: { round, isDone }, send: { to: 'client', message: { type: 'return' } } }
+          : { state: { round, isDone: isDone || round === last } };
+      },
+    };
+    const everyRun = { timers: ['retry'] };
+    return reportsOf(
+      nodeProtocol({
+        nodes: { nodes },
+        network: {},
+        properties: [{ name: 'Ends', kind: 'recoverable', everyRun, spare, holds: () => false }],
+      }),
+    );
+  }
+
+  it.each([
+    ['the last but one of four rounds', 9, 'flag', 3, 4],
+    ['the round before one in which a node finishes', 3, 'flag', 3, 2],
+    ['the round before one in which a call returns', 3, 'return', 3, 2],
+    ['the final round if it is the only one', 9, 'flag', 0, 0],
+  ] as const)('is %s', (_, last, ending, spare, repeatStart) => {
+    expect(retries(last, ending, spare).json).toMatchObject({
+      violation: { calm: { repeatStart, repeatEnd: repeatStart + 2 } },
+    });
+  });
+
+  it('ends the run in the text and on the page', () => {
+    const { text, page } = retries(9, 'flag');
+    expect(text).toMatch(/higher numbers: 5\. client.* 6\. server.*After 2 more steps, client/);
+    expect(text).not.toContain(' 7. ');
+    expect(playbackOfModelRun(JSON.parse(page).model.runs[0]).rows).toHaveLength(6);
   });
 });

@@ -104,3 +104,7 @@ test.each(['A1', 'a1', 'M14'])('points from the mutant %s to explore', (id) => {
   const hint: unknown = expect.stringContaining(`explore --mutant ${id.toUpperCase()}`);
   expect(() => explain(id)).toThrow(expect.objectContaining({ hint }) as Error);
 });
+
+test('explains a livelock as a failure of liveness', () => {
+  expect(explain('livelock')).toMatch(/^livelock: [^]*liveness[^]*everyRun/);
+});

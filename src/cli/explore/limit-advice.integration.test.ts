@@ -51,7 +51,7 @@ it.each(['idle=b', 'symmetric=true'])('suggests no symmetry with %s', async (par
 
 it('proves a state stuck with the most nodes down, and claims nothing about fewer', async () => {
   const report = await explore('quitter.mjs --param down=2 --max-states 1000');
-  expect(report).toMatch(/^UNSAFE.*while c1 and c2 stay down.*may be stuck with fewer/);
+  expect(report).toMatch(/^STUCK.*while c1 and c2 stay down.*may be stuck with fewer/);
 });
 
 it.each([1, 2])(

@@ -109,6 +109,16 @@ describe('explore', () => {
     expect(report + progress).not.toContain('Add --reduce');
   });
 
+  it.each([
+    ['A23', /^STUCK/],
+    ['A23 --invariant CanChoose', /^STUCK/],
+    ['A25 -b 3 --invariant VoteHasProposal -i FreshBallotDecides', /^DEVIATES/],
+  ])('heads mutant %s with %s, and exits with 0', async (flags, heading) => {
+    const { report, status } = await run(`explore -b 2 --mutant ${flags}`);
+    expect(report).toMatch(heading);
+    expect(status).toBe(0);
+  });
+
   it('shows no progress with --json', async () => {
     expect((await run('explore -b 2 --json')).progress).toBe('');
   });

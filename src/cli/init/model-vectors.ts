@@ -57,12 +57,14 @@ function requireSafeModel(
 ): void {
   const explore = `paxcheck explore ${moduleArguments(file, param)}`;
   const failed = properties.filter(({ holds }) => holds === false);
-  const violated = failed.find(({ kind }) => kind !== 'possibility');
+  const violated =
+    failed.find(({ kind }) => kind === 'state' || kind === 'step') ??
+    failed.find(({ kind }) => kind === 'recoverable');
   if (violated !== undefined)
     throw new ModelError(
       'UNSAFE_MODEL',
       toPrintable(
-        `${file} is unsafe: ${violated.name} is violated after ` +
+        `${file} ${violated.kind === 'recoverable' ? 'can get stuck' : 'is unsafe'}: ${violated.name} is violated after ` +
           `${plural(violated.run!.transitions.length, 'step')}. No vectors were written.`,
       ),
       toPrintable(`Fix the model first. To see the counterexample, run: ${explore}`),

@@ -1,6 +1,6 @@
 /** `init --vectors --module` runs in a process of its own, because loading a model redirects stdout. */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
@@ -54,4 +54,19 @@ test('writes nothing for an unsafe model', () => {
   expect(stderr).toContain('is unsafe');
   expect(readdirSync(join(root, 'service'))).toEqual(['go.mod', 'my model.mts']);
   expect(readdirSync(join(root, '.github'))).toEqual(['x']);
+});
+
+test('does not call a stuck model unsafe', () => {
+  const { root, run } = createRepository();
+  writeFileSync(
+    join(root, 'stuck.mjs'),
+    `import { nodeProtocol } from 'paxcheck/model';
+    export default nodeProtocol({
+      nodes: { idlers: { names: ['n'], initial: 0, steps: { wait: () => undefined } } },
+      properties: [{ name: 'Ends', kind: 'recoverable', holds: () => false }],
+    });`,
+  );
+  const { status, stderr } = run('vectors', '--module', 'stuck.mjs', '--out', 'vectors');
+  expect(stderr).toContain('stuck.mjs can get stuck');
+  expect(status).toBe(1);
 });

@@ -32,15 +32,16 @@ export const escapeUnpainted = (text: string, colour = wantsColour()): string =>
     .map((part, index) => (index % 2 === 0 ? escapeControls(part) : part))
     .join('');
 
-const VERDICT_STYLE: Readonly<Record<Verdict, Style>> = {
+const VERDICT_STYLE: Readonly<Record<Verdict | 'stuck', Style>> = {
   conforms: 'green',
   deviates: 'yellow',
   unsafe: 'red',
+  stuck: 'red',
   inconclusive: 'yellow',
 };
 
 /**
  * Colours a verdict. Worker threads pass `colour` explicitly, because they cannot see the terminal.
  */
-export const paintVerdict = (verdict: Verdict, colour = wantsColour()): string =>
+export const paintVerdict = (verdict: Verdict | 'stuck', colour = wantsColour()): string =>
   paint(['bold', VERDICT_STYLE[verdict]] as Style, verdict, colour);

@@ -12,6 +12,7 @@ import {
   type WalkReport,
   describeCoverage,
   hasInvariant,
+  isStuck,
   LIMIT_DESCRIPTIONS,
   outDegreeStatistics,
   untakenActionKinds,
@@ -80,6 +81,12 @@ function searchLines<R>(report: SearchReport<R>): string[] {
     'Checked',
     `${plural(result.distinct, 'state')}${describeSymmetry(result)}. ${describeCoverage(report)}`,
   );
+  if (isStuck(report) && hasInvariant(report) && !result.complete)
+    add(
+      'Note',
+      'The invariants hold in these states, but may fail in others.' +
+        (limit === null ? ' Add --continue to check them all.' : ''),
+    );
   const hint = report.model.hintFor?.(verdict);
   if (hint !== undefined) add('Note', hint);
   if (reduced) add('Reduced', describeReductions(reduced));

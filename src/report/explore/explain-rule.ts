@@ -25,8 +25,21 @@ function withGuide(kind: FindingKind): ReportTopic {
   return { ...kind, paragraphs: { Why: why, 'To keep it': how, Severity: kind.meaning } };
 }
 
+const LIVELOCK: FindingKind = {
+  id: 'livelock',
+  sentence: 'The nodes keep taking steps, but never reach their goal.',
+  meaning:
+    'This is a failure of liveness, not of safety. In the usual case, two proposers pre-empt each ' +
+    'other with ever higher ballots. Let a refused proposer wait for a timer before it retries. ' +
+    'In your own model, a "recoverable" property with "everyRun" finds livelocks, and must name ' +
+    'that step in "timers". A run that returns to an earlier state is a proof. One that only ' +
+    'needs ever higher numbers is evidence, so raise "spare" to see whether it ends. ' +
+    'See docs/guides/custom-models.md#livelocks.',
+};
+
 export const RULE_TOPICS: readonly ReportTopic[] = [
   ...FAILURE_KINDS.map(withGuide),
+  LIVELOCK,
   ...EVIDENCE_KINDS,
   ...RUNNER_FINDINGS,
   ...REGISTER_INVARIANTS.map(({ name, sentence }) => ({

@@ -4,8 +4,10 @@
  */
 
 import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
+import { CanChoose, FreshBallotDecides } from '../../../model/properties/possibility.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
+import { joinWithAnd } from '../../base/join-with-and.js';
 import type { Coverage, CoverageRow } from '../../engine/general/coverage/coverage.js';
 import type { MissingField } from '../../engine/general/fields/missing-fields.js';
 import type { WalkCounts } from '../../engine/general/random/walk-loop.js';
@@ -153,7 +155,7 @@ export const CORE_SAFETY_PROPERTIES: readonly string[] = [
 /**
  * Selects the violation to report among the selected invariants. It prefers the shortest
  * counterexample to a core safety property such as agreement, and falls back to the shortest
- * counterexample to any invariant.
+ * counterexample to any invariant, and only then to a run that misses a goal.
  */
 export function selectViolation<R extends AnyRun>(
   properties: readonly PropertyOutcome<R>[],
@@ -166,7 +168,9 @@ export function selectViolation<R extends AnyRun>(
     )
     .filter(({ name }) => selectedInvariants?.includes(name) ?? true)
     .sort((a, b) => a.run.transitions.length - b.run.transitions.length);
-  return violations.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ?? violations[0];
+  const ofInvariants = violations.filter(({ kind }) => kind !== 'recoverable');
+  const ofCoreSafety = ofInvariants.filter(({ name }) => CORE_SAFETY_PROPERTIES.includes(name));
+  return ofCoreSafety[0] ?? ofInvariants[0] ?? violations[0];
 }
 
 /** Returns the violation whose counterexample `--json`, `--save-trace` and `--open` give. */
@@ -207,10 +211,16 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
       `no reachable state satisfies ${failedNames.join(' or ')}`
     );
   if (!isSearch) return 'random runs found no violation';
-  if (!hasInvariant(report)) return 'no invariant was checked';
-  if (typeof model.safeText === 'string') return model.safeText;
-  return model.safeText(result.properties.flatMap(({ name, holds }) => (holds ? [name] : [])));
+  const holdingNames = result.properties.flatMap(({ name, holds }) => (holds ? [name] : []));
+  if (!hasInvariant(report)) return describeUntestedSafety(holdingNames);
+  return typeof model.safeText === 'string' ? model.safeText : model.safeText(holdingNames);
 }
+
+const describeUntestedSafety = (holdingNames: readonly string[]): string =>
+  holdingNames.length === 0
+    ? 'no invariant was checked'
+    : `${joinWithAnd(holdingNames)} ${holdingNames.length === 1 ? 'holds' : 'hold'}, ` +
+      'but safety is untested, because no invariant was checked';
 
 function describeGoals<R>(
   goals: readonly PropertyOutcome<unknown>[],
@@ -265,6 +275,23 @@ export const verdictOf = <R>(report: ExploreReport<R>): Verdict =>
   report.result.verdict === 'conforms' && !hasInvariant(report)
     ? 'inconclusive'
     : report.result.verdict;
+
+const BUILT_IN_PROGRESS_PROPERTIES: readonly string[] = [FreshBallotDecides.name, CanChoose.name];
+
+/**
+ * True if the model fails only by a lack of progress, so that its text report is headed `STUCK`.
+ * A user's `possibility` can say anything, and is therefore no progress property.
+ */
+export function isStuck<R>({ model, result }: ExploreReport<R>): boolean {
+  const failed = result.properties.filter(({ holds }) => holds === false);
+  if (result.verdict === 'unsafe')
+    return failed.every(({ kind }) => kind === 'recoverable' || kind === 'possibility');
+  return (
+    result.verdict === 'deviates' &&
+    model.isUserModel !== true &&
+    failed.every(({ name }) => BUILT_IN_PROGRESS_PROPERTIES.includes(name))
+  );
+}
 
 /**
  * Returns statistics on the number of outgoing transitions per state. The `least` and `most` fields

@@ -15,6 +15,7 @@ import {
   type Violation,
   describeOutcome,
   formatExploredLength,
+  isStuck,
   reportedViolationOf,
   selectViolation,
   verdictOf,
@@ -23,7 +24,7 @@ import {
 import { commandLine, fieldLines, headlineLines } from './layout.js';
 
 export interface ExploreTextOptions {
-  readonly paint?: (verdict: Verdict) => string;
+  readonly paint?: (heading: Verdict | 'stuck') => string;
   /** Adds the search statistics and the result of every property. */
   readonly verbose?: boolean | undefined;
   /** The command that repeats the search. Without it, the report suggests no commands. */
@@ -165,7 +166,8 @@ export function describeExploration<R extends AnyRun>(
     missingFieldCaveat(report) ?? (isDoubtful ? ', but part of the model had no effect' : '');
   // Any line can quote the user's text. The headline is escaped before it gets its colour.
   const headline = toPrintable(`${model.name}: ${describeOutcome(report)}${caveat}`);
-  return [...headlineLines(verdict, headline, paint), ...body.map(toPrintable)].map(
+  const heading = isStuck(report) ? 'stuck' : verdict;
+  return [...headlineLines(heading, headline, paint), ...body.map(toPrintable)].map(
     escapeWorkflowCommands,
   );
 }

@@ -193,7 +193,7 @@ export function playbackOfModelRun(run: ModelRun): GeneralRun {
     label: `${run.kind}: ${run.property}`,
     headline: run.recorded
       ? `Trace: ${run.recorded.title}`
-      : `${run.kind}: ${outcomeOf(run)} ${when}`,
+      : `${run.stuckText === '' ? run.kind : 'STUCK'}: ${outcomeOf(run)} ${when}`,
     subject: run.modelName,
     isFailure: run.kind === 'Counterexample',
     openingStep: 0,

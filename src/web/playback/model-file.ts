@@ -132,14 +132,15 @@ const recordedOf = ({ recorded }: Fields): ModelRun['recorded'] =>
       }
     : undefined;
 
-/** Appends the steps that follow once faults have ended, if the property has `everyRun`. */
+/** With `everyRun`, appends the steps that follow once faults have ended, up to one period. */
 function stepsOf({ actions, states, calm }: Fields): Pick<SavedRun, 'actions' | 'states' | 'calm'> {
   if (!isObject(calm) || !isList(actions) || !isList(states)) return { actions, states };
   const start = actions.length;
   const repeatStart = typeof calm.repeatStart === 'number' ? start + calm.repeatStart : Infinity;
+  const end = typeof calm.repeatEnd === 'number' ? start + calm.repeatEnd : Infinity;
   return {
-    actions: actions.concat(calm.actions),
-    states: states.concat(calm.states),
+    actions: actions.concat(calm.actions).slice(0, end),
+    states: states.concat(calm.states).slice(0, end + 1),
     calm: { start, repeatStart },
   };
 }

@@ -1,33 +1,18 @@
 /** Explains a run without faults that misses the goal of a property with `everyRun`. */
 
-import { displayNodeAction, typeNameOf } from '../../../../model/nodes/text.js';
-import type { NodeAction } from '../../../../model/nodes/types.js';
+import { displayNodeAction } from '../../../../model/nodes/text.js';
 import type { Protocol } from '../../../../model/protocol.js';
+import { plural } from '../../../base/base.js';
 import type { CalmRun, ProtocolRun } from '../../../engine/general/types.js';
 import { indent } from '../../text/lines.js';
 import { stepLines } from './module-run.js';
+import { type Period, periodOf } from './period.js';
 
 export const CALM_HEADLINES: Readonly<Record<CalmRun['end'], string>> = {
   deadEnd: 'the model can get stuck',
   cycle: 'the model has a livelock',
   bound: 'the model probably has a livelock',
 };
-
-/** What a step does, without its numbers, which grow in a duel. */
-const kindOf = (action: NodeAction<unknown>): string =>
-  JSON.stringify([
-    action.node,
-    'message' in action ? typeNameOf(action.message) : 'name' in action && action.name,
-  ]);
-
-/** The number of steps before those that repeat. A round of a duel begins as the next one would. */
-export function repeatStartOf({ transitions, cycleStart, beyond }: CalmRun): number | undefined {
-  if (beyond === undefined) return cycleStart;
-  const start = transitions
-    .map(({ action }) => action.sent.length > 0 && kindOf(action) === kindOf(beyond))
-    .lastIndexOf(true);
-  return start === -1 ? undefined : start;
-}
 
 export const PERSISTENT_CAVEAT =
   'On the persistent network, every message keeps arriving, which can hide a livelock or cause one. ' +
@@ -42,10 +27,11 @@ interface CalmSetting {
   readonly outage: string;
   /** The length of the run that leads to the calm one. */
   readonly stepCount: number;
+  readonly period: Period | undefined;
 }
 
-function adviseOnRepeats(calm: CalmRun, { timers, isPersistent }: CalmSetting): string {
-  const repeated = calm.transitions.slice(repeatStartOf(calm)).map(({ action }) => action);
+function adviseOnRepeats(calm: CalmRun, { timers, isPersistent, period }: CalmSetting): string {
+  const repeated = calm.transitions.slice(period?.start, period?.end).map(({ action }) => action);
   const [promptStep] = [calm.beyond ?? [], repeated]
     .flat()
     .flatMap((action) =>
@@ -62,7 +48,7 @@ export function explainCalmRun(
   calm: CalmRun,
   setting: CalmSetting,
 ): { readonly statement: string; readonly hint: string } {
-  const { name, spare, outage, stepCount } = setting;
+  const { name, spare, outage, stepCount, period } = setting;
   if (calm.end === 'deadEnd')
     return {
       statement: `Nothing more can happen${outage}, and the goal of ${name} is not reached.`,
@@ -78,9 +64,11 @@ export function explainCalmRun(
         'message stays possible throughout without happening.',
       hint: adviseOnRepeats(calm, setting),
     };
+  const omitted = calm.transitions.length - (period?.end ?? calm.transitions.length);
+  const when = omitted === 0 ? 'Next' : `After ${plural(omitted, 'more step')}`;
   return {
     statement:
-      `The goal of ${name} is not reached${outage}. Next, ${displayNodeAction(calm.beyond!)}, ` +
+      `The goal of ${name} is not reached${outage}. ${when}, ${displayNodeAction(calm.beyond!)}, ` +
       `which would exceed a limit of "within" by more than the spare of ${spare}. ` +
       'This is evidence of a livelock, but no proof.',
     hint: `To see whether the run ends later, give the property "spare: ${2 * spare + 2}". ${adviseOnRepeats(calm, setting)}`,
@@ -96,7 +84,7 @@ export function calmRunLines<S, A>(
   const steps = stepLines(protocol, { start: run.start, transitions }, false).slice(
     run.transitions.length + 1,
   );
-  const repeatStart = repeatStartOf(calm) ?? steps.length;
+  const period = periodOf(run) ?? { start: steps.length, end: steps.length };
   const loss =
     calm.losesMessages && run.transitions.length > 0 ? 'The messages in flight are now lost. ' : '';
   const paragraph = (title: string, shown: readonly string[][]): string[] =>
@@ -104,12 +92,12 @@ export function calmRunLines<S, A>(
   return [
     '',
     `${loss}From here on, there are no faults or early timers.`,
-    ...indent(steps.slice(0, repeatStart).flat()),
+    ...indent(steps.slice(0, period.start).flat()),
     ...paragraph(
       calm.end === 'cycle'
         ? 'These steps repeat:'
         : 'These steps seem to repeat, with higher numbers:',
-      steps.slice(repeatStart),
+      steps.slice(period.start, period.end),
     ),
   ];
 }
