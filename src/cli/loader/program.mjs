@@ -6,23 +6,21 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL, URL } from 'node:url';
 import { stampOf } from './cache.mjs';
 import { wrapCommonJs } from './commonjs.mjs';
-import { isEntryPoint, isOwnSource, isTypeScript } from './files.mjs';
-import {
-  emitOptionsOf,
-  findConfig,
-  findProject,
-  runsAsModule,
-  isModuleToNode,
-} from './project.mjs';
+import { isEntryPoint, isTypeScript } from './files.mjs';
+import { lookUp } from './imports.mjs';
+import { findOwners } from './owners.mjs';
+import { emitOptionsOf, runsAsModule, isModuleToNode } from './project.mjs';
 
 /** @import * as TypeScript from 'typescript' */
 /** @import { Stamps } from './cache.mjs' */
+/** @import { OwnedFile } from './owners.mjs' */
 /** @import { Project } from './project.mjs' */
 
 /**
  * @typedef {object} Workspace
  * @property {typeof TypeScript} ts
  * @property {TypeScript.System} system Notes every file that the result depends on.
+ * @property {Map<string, Project>} projects Those read so far, by the path of their configuration.
  */
 
 /**
@@ -34,7 +32,7 @@ import {
  */
 
 /** Our files whose changes alter the output. */
-const LOADER_FILES = ['program', 'project', 'commonjs'].map((name) =>
+const LOADER_FILES = ['program', 'project', 'owners', 'imports', 'commonjs'].map((name) =>
   fileURLToPath(new URL(`${name}.mjs`, import.meta.url)),
 );
 
@@ -56,47 +54,21 @@ function openWorkspace(stamps) {
     directoryExists: noting((path) => ts.sys.directoryExists(path)),
     readFile: noting((path) => ts.sys.readFile(path)),
   };
-  return { ts, system };
+  return { ts, system, projects: new Map() };
 }
 
-/** @type {(workspace: Workspace, project: Project, path: string) => { program: TypeScript.Program, resolve: (specifier: string, from: string) => string | undefined }} */
-function createProgram(workspace, project, path) {
+/** @type {(workspace: Workspace, project: Project, owners: Map<string, OwnedFile>) => TypeScript.Program} */
+function createProgram(workspace, project, owners) {
   const { ts, system } = workspace;
   const options = emitOptionsOf(workspace, project);
-  // This kind of resolution finds all that the others find.
-  const lookup = {
-    ...options,
-    module: ts.ModuleKind.ESNext,
-    moduleResolution: ts.ModuleResolutionKind.Bundler,
-    customConditions: ['node', ...(options.customConditions ?? [])],
-    resolveJsonModule: true,
-  };
-  const cache = ts.createModuleResolutionCache('', (name) => name, lookup);
-  const find = (/** @type {string} */ specifier, /** @type {string} */ from) =>
-    ts.resolveModuleName(specifier, from, lookup, system, cache);
   const host = ts.createCompilerHost(options);
   host.readFile = (name) => system.readFile(name);
-  host.resolveModuleNameLiterals = (literals, from) => literals.map(({ text }) => find(text, from));
-  return {
-    program: ts.createProgram([path], options, host),
-    resolve(specifier, from) {
-      if (isBuiltin(specifier) || isEntryPoint(specifier)) return undefined;
-      // Outside a project, no tsc will overwrite a JavaScript file.
-      const named = join(from, '..', specifier);
-      if (
-        project.configPath === undefined &&
-        /^\..*\.[cm]?js$/.test(specifier) &&
-        system.fileExists(named)
-      )
-        return named;
-      const found = find(specifier, from).resolvedModule;
-      const file = found?.resolvedFileName.replace(/\.d\.([cm]?)ts$/, '.$1js');
-      // Node finds a package's JavaScript, which need not lie beside its types.
-      const isPackage = found?.isExternalLibraryImport === true && !specifier.startsWith('.');
-      if (file === undefined || isPackage || !system.fileExists(file)) return undefined;
-      return join(system.realpath?.(file) ?? file);
-    },
-  };
+  host.resolveModuleNameLiterals = (literals, from) =>
+    literals.map(({ text }) =>
+      lookUp(workspace, owners.get(join(from))?.project ?? project, text, from),
+    );
+  const roots = [...owners.keys()].filter((path) => owners.get(path)?.project === project);
+  return ts.createProgram(roots, options, host);
 }
 
 /**
@@ -137,8 +109,8 @@ function listExportedValues(ts, program, file) {
   return checker.getPropertiesOfType(type).map(({ name }) => name);
 }
 
-/** @type {(workspace: Workspace, project: Project, compilation: ReturnType<typeof createProgram>, file: TypeScript.SourceFile) => CompiledFile} */
-function compileFile(workspace, project, { program, resolve }, file) {
+/** @type {(workspace: Workspace, owner: OwnedFile, program: TypeScript.Program, file: TypeScript.SourceFile) => CompiledFile} */
+function compileFile(workspace, { project, targets }, program, file) {
   const { ts } = workspace;
   const path = join(file.fileName);
   const [problem] = program.getSyntacticDiagnostics(file);
@@ -148,10 +120,6 @@ function compileFile(workspace, project, { program, resolve }, file) {
     const error = `${path} does not compile\nline ${line + 1}: TS${problem.code}: ${reason}`;
     return { source: '', imports: {}, error: `${error}\n${file.text.split(/\r?\n/)[line]}` };
   }
-  const specifiers = ts
-    .preProcessFile(file.text, true, true)
-    .importedFiles.map(({ fileName }) => fileName);
-  const targets = new Map(specifiers.map((specifier) => [specifier, resolve(specifier, path)]));
   const imports = Object.fromEntries(
     [...targets].flatMap(([specifier, target]) =>
       target === undefined ? [] : [[specifier, pathToFileURL(target).href]],
@@ -187,26 +155,26 @@ function compileFile(workspace, project, { program, resolve }, file) {
 }
 
 /**
- * Leaves out the files of other projects, which get their own configuration when they are loaded.
+ * Compiles each file with the options of its own project.
  * @type {(path: string, stamps: Stamps) => Record<string, CompiledFile>}
  */
 export function compileProgram(path, stamps) {
   const workspace = openWorkspace(stamps);
-  const project = findProject(workspace, path);
-  const compilation = createProgram(workspace, project, path);
-  const { program } = compilation;
-  const ownConfigs = [undefined, findConfig(workspace, path)];
-  const belongs = (/** @type {TypeScript.SourceFile} */ file) => {
-    const name = join(file.fileName);
-    if (name === path) return true;
-    const isSource = isTypeScript(name) && !file.isDeclarationFile && !isOwnSource(name);
-    if (!isSource || program.isSourceFileFromExternalLibrary(file)) return false;
-    return ownConfigs.includes(findConfig(workspace, name));
-  };
-  return Object.fromEntries(
-    program
-      .getSourceFiles()
-      .filter(belongs)
-      .map((file) => [join(file.fileName), compileFile(workspace, project, compilation, file)]),
-  );
+  const owners = findOwners(workspace, path);
+  /** @type {Map<Project, TypeScript.Program>} */
+  const programs = new Map();
+  /** @type {Record<string, CompiledFile>} */
+  const compiled = {};
+  for (const [name, owner] of owners) {
+    const { project } = owner;
+    if (project.error !== undefined) {
+      compiled[name] = { source: '', imports: {}, error: project.error };
+      continue;
+    }
+    const program = programs.get(project) ?? createProgram(workspace, project, owners);
+    programs.set(project, program);
+    const file = program.getSourceFile(name);
+    if (file !== undefined) compiled[name] = compileFile(workspace, owner, program, file);
+  }
+  return compiled;
 }

@@ -1,4 +1,4 @@
-// Reads the tsconfig.json that governs a user's file, and says how to compile the file so that it
+// Reads a user's tsconfig.json, and says how to compile a file of that project so that it
 // means what the project's own tsc makes of it.
 
 import { dirname, basename, join } from 'node:path';
@@ -10,11 +10,17 @@ import { dirname, basename, join } from 'node:path';
  * @typedef {object} Project
  * @property {string | undefined} configPath Undefined for a file outside any project.
  * @property {TypeScript.CompilerOptions} options As the project sets them.
+ * @property {Set<string>} files What `files` and `include` list, without what those files import.
+ * @property {string[]} references The paths of the configurations that it references.
+ * @property {boolean} [isUnreadable] If so, it has an `error`, and its other fields are guesses.
+ * @property {string} [error] Why its files must not be compiled.
  */
 
 /** TypeScript's codes for a configuration that it cannot find, read or put together. */
 const UNREADABLE_CONFIG = new Set([5083, 6053, 18_000]);
 const FIRST_CODE_AFTER_SYNTAX_ERRORS = 2000;
+/** Its codes for a value that an option cannot have. It then ignores the option. */
+const INVALID_VALUE = new Set([5024, 6046]);
 
 /**
  * Looks in the file's folder and those above it, but not beyond an installed package.
@@ -27,55 +33,96 @@ function findNearest(workspace, path, name) {
   return workspace.system.fileExists(candidate) ? candidate : findNearest(workspace, folder, name);
 }
 
-/** @type {(workspace: Workspace, configPath: string, listsFiles: boolean) => TypeScript.ParsedCommandLine} */
-function parseConfig({ ts, system }, configPath, listsFiles) {
-  const refuse = (/** @type {TypeScript.Diagnostic} */ { messageText }) => {
+/**
+ * A later TypeScript may know the value, and the default would change what the code means.
+ * @type {(workspace: Workspace, configPath: string, problems: readonly TypeScript.Diagnostic[]) => string | undefined}
+ */
+function explainUnknownValue({ ts }, configPath, problems) {
+  for (const { code, messageText, file, start = 0, length = 0 } of problems) {
     const reason = ts.flattenDiagnosticMessageText(messageText, ' ');
-    throw new Error(
-      `${configPath} cannot be read: ${reason} Mend it, or install the packages that it extends.`,
+    const option = /'(?:--)?(target|module)'/.exec(reason)?.[1];
+    if (!INVALID_VALUE.has(code) || option === undefined) continue;
+    const value = file?.text.slice(start, start + length) ?? '';
+    return (
+      `${join(file?.fileName ?? configPath)} cannot be read: paxcheck's TypeScript ${ts.version} ` +
+      `does not know the ${option} ${value}. ${reason} Choose one that it knows, or compile the ` +
+      'project yourself and test its JavaScript.'
     );
-  };
+  }
+  return undefined;
+}
+
+/** @type {(workspace: Workspace, configPath: string) => Project} */
+function parseProject(workspace, configPath) {
+  const { ts, system } = workspace;
+  const explain = (/** @type {TypeScript.Diagnostic} */ { messageText }) =>
+    `${configPath} cannot be read: ${ts.flattenDiagnosticMessageText(messageText, ' ')} ` +
+    'Mend it, or install the packages that it extends.';
   const config = /** @type {TypeScript.ParsedCommandLine} */ (
     ts.getParsedCommandLineOfConfigFile(configPath, undefined, {
       ...system,
-      ...(listsFiles ? {} : { readDirectory: () => [] }),
-      onUnRecoverableConfigFileDiagnostic: refuse,
+      onUnRecoverableConfigFileDiagnostic(problem) {
+        throw new Error(explain(problem));
+      },
     })
   );
-  const problem = ts
-    .getConfigFileParsingDiagnostics(config)
-    .find(({ code }) => code < FIRST_CODE_AFTER_SYNTAX_ERRORS || UNREADABLE_CONFIG.has(code));
-  return problem === undefined ? config : refuse(problem);
+  const problems = ts.getConfigFileParsingDiagnostics(config);
+  const unreadable = problems.find(
+    ({ code }) => code < FIRST_CODE_AFTER_SYNTAX_ERRORS || UNREADABLE_CONFIG.has(code),
+  );
+  const error = unreadable
+    ? explain(unreadable)
+    : explainUnknownValue(workspace, configPath, problems);
+  return {
+    configPath,
+    options: config.options,
+    files: new Set(config.fileNames.map((name) => join(name))),
+    references: (config.projectReferences ?? [])
+      .map((reference) => join(ts.resolveProjectReferencePath(reference)))
+      .filter((reference) => system.fileExists(reference)),
+    isUnreadable: unreadable !== undefined,
+    ...(error === undefined ? {} : { error }),
+  };
+}
+
+/** @type {(workspace: Workspace, configPath: string) => Project} */
+function readProject(workspace, configPath) {
+  const project = workspace.projects.get(configPath) ?? parseProject(workspace, configPath);
+  workspace.projects.set(configPath, project);
+  return project;
 }
 
 /**
- * A configuration with `references` leaves some of its files, or all, to other configurations.
- * @type {(workspace: Workspace, configPath: string, path: string) => Project}
+ * Lists a project after all that it references, at any depth, as `tsc --build` builds them.
+ * @type {(workspace: Workspace, project: Project, seen?: Set<Project>) => Project[]}
  */
-function readProject(workspace, configPath, path) {
-  const { ts, system } = workspace;
-  const { options, projectReferences = [] } = parseConfig(workspace, configPath, false);
-  const references = projectReferences
-    .map((reference) => ts.resolveProjectReferencePath(reference))
-    .filter((reference) => system.fileExists(reference));
-  for (const candidate of references.length === 0 ? [] : [configPath, ...references]) {
-    const config = parseConfig(workspace, candidate, true);
-    if (config.fileNames.some((name) => join(name) === path))
-      return { configPath: candidate, options: config.options };
-  }
-  return { configPath, options };
+export function listInBuildOrder(workspace, project, seen = new Set()) {
+  if (seen.has(project)) return [];
+  seen.add(project);
+  const referenced = project.references.flatMap((reference) =>
+    listInBuildOrder(workspace, readProject(workspace, reference), seen),
+  );
+  return [...referenced, project];
 }
 
-/** @type {(workspace: Workspace, path: string) => string | undefined} */
-export const findConfig = (workspace, path) => findNearest(workspace, path, 'tsconfig.json');
-
-/** @type {(workspace: Workspace, path: string) => Project} */
-export function findProject(workspace, path) {
-  const configPath = findConfig(workspace, path);
-  return configPath === undefined
-    ? { configPath, options: { target: workspace.ts.ScriptTarget.ES2022 } }
-    : readProject(workspace, configPath, path);
+/**
+ * Reads each tsconfig.json in the file's folder or above it, the nearest first.
+ * @type {(workspace: Workspace, path: string) => Generator<Project, void>}
+ */
+export function* readProjectsAbove(workspace, path) {
+  const configPath = findNearest(workspace, path, 'tsconfig.json');
+  if (configPath === undefined) return;
+  yield readProject(workspace, configPath);
+  yield* readProjectsAbove(workspace, dirname(configPath));
 }
+
+/** @type {(workspace: Workspace) => Project} */
+export const createDefaultProject = ({ ts }) => ({
+  configPath: undefined,
+  options: { target: ts.ScriptTarget.ES2022 },
+  files: new Set(),
+  references: [],
+});
 
 /** @type {(workspace: Workspace, options: TypeScript.CompilerOptions) => boolean} */
 const followsNode = ({ ts: { ModuleKind } }, { module = ModuleKind.CommonJS }) =>
@@ -98,6 +145,17 @@ export function runsAsModule(workspace, { configPath, options }, path) {
   const { ModuleKind } = workspace.ts;
   const emitsCommonJs = (options.module ?? ModuleKind.ESNext) < ModuleKind.ES2015;
   return configPath === undefined || (!emitsCommonJs && isModuleToNode(workspace, path));
+}
+
+/**
+ * Says whether the project's own tsc turns the file's imports into calls of `require`.
+ * @type {(workspace: Workspace, project: Project, path: string) => boolean}
+ */
+export function emitsRequire(workspace, project, path) {
+  const { module } = project.options;
+  const isForNode =
+    module === workspace.ts.ModuleKind.CommonJS || followsNode(workspace, project.options);
+  return isForNode && !runsAsModule(workspace, project, path);
 }
 
 /**

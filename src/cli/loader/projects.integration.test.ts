@@ -36,6 +36,8 @@ const FIELDS = `
   class Child extends Base { kept!: number; early = (this as any).given; constructor(public given = 2) { super(); } }
   console.log(JSON.stringify(new Child()));`;
 
+const KEYS = 'class A { field?: number } export default Object.keys(new A()).length;';
+
 const TYPES = {
   'lib/index.ts': "export { Shape, Size, area } from './shape.js';",
   'lib/shape.ts':
@@ -124,21 +126,120 @@ it.each(Object.entries(PROJECTS))('runs as the output of tsc does: %s', (_, file
 });
 
 it('gives each file the nearest configuration, or the referenced one that includes it', () => {
-  const keys = 'class A { field?: number } export default Object.keys(new A()).length;';
   const output = load({
     'main.ts': `import a from './old/a'; import b from './split/src/b'; import c from './split/c';
       console.log(a, b, c);`,
     'old/tsconfig.json': '{}',
-    'old/a.ts': keys,
+    'old/a.ts': KEYS,
     'split/tsconfig.json': config(
       { target: 'esnext' },
       { files: [], references: [{ path: 'app.json' }] },
     ),
     'split/app.json': config({ target: 'es2020' }, { include: ['src'] }),
-    'split/src/b.ts': keys,
-    'split/c.ts': keys,
+    'split/src/b.ts': KEYS,
+    'split/c.ts': KEYS,
   });
   expect(output).toBe('0 0 1\n');
+});
+
+const prints = (specifier: string) => `import a from '${specifier}'; console.log(a);`;
+const solution = (...paths: string[]) =>
+  config({}, { files: [], references: paths.map((path) => ({ path })) });
+
+/** In each layout, `options` belong to the project whose tsc compiles the class. */
+const LAYOUTS: Readonly<Record<string, (options: object) => Files>> = {
+  "Vite's template, with an alias for a type": (options) => ({
+    'package.json': '{ "type": "module" }',
+    'tsconfig.json': solution('node.json', 'app.json'),
+    'node.json': config({ target: 'es2099' }, { include: ['vite.config.ts'] }),
+    'app.json': config({ ...options, paths: { '@/*': ['./src/*'] } }, { include: ['src'] }),
+    'src/index.ts': "export { default, T } from '@/a';",
+    'src/a.ts': `${KEYS} export type T = 1;`,
+    'main.ts': `${prints('./src/index')} export { T } from './src/index';`,
+  }),
+  'nested references, with a cycle': (options) => ({
+    'tsconfig.json': solution('middle.json'),
+    'middle.json': solution('tsconfig.json', 'app.json'),
+    'app.json': config(options, { include: ['src'] }),
+    'src/a.ts': KEYS,
+    'main.ts': prints('./src/a'),
+  }),
+  'a file that both a project and its reference list': (options) => ({
+    'tsconfig.json': config({}, { references: [{ path: 'app.json' }] }),
+    'app.json': config({ ...options, composite: true }, { include: ['src'] }),
+    'src/a.ts': KEYS,
+    'main.ts': prints('./src/a'),
+  }),
+  'a file that only an import includes': (options) => ({
+    'tsconfig.json': solution('app.json'),
+    'app.json': config(options, { files: ['src/index.ts'] }),
+    'src/index.ts': "import './a';",
+    'src/a.ts': KEYS,
+    'main.ts': prints('./src/a'),
+  }),
+  'a nearer configuration that leaves the file out': (options) => ({
+    'lib/tsconfig.json': config(options),
+    'lib/src/tsconfig.json': config({}, { include: ['*.spec.ts'] }),
+    'lib/src/a.ts': KEYS,
+    'main.ts': prints('./lib/src/a'),
+  }),
+  "a monorepo that references a package's second configuration": (options) => ({
+    'app/tsconfig.json': config({}, { references: [{ path: '../lib/build.json' }] }),
+    'app/index.ts': "export { default } from '../lib/a';",
+    'lib/tsconfig.json': '{}',
+    'lib/build.json': config({ ...options, composite: true }),
+    'lib/a.ts': KEYS,
+    'main.ts': prints('./app/index'),
+  }),
+  'a shared file without a configuration': (options) => ({
+    'app/tsconfig.json': config(options),
+    'app/index.ts': "import '../shared/a';",
+    'shared/a.ts': KEYS,
+    'main.ts': `${prints('./shared/a')} import './app/index';`,
+  }),
+};
+
+it.each(Object.entries(LAYOUTS))('finds the project that includes a file: %s', (_, layout) => {
+  expect(load(layout({ target: 'es2022' }))).toBe('1\n');
+  expect(load(layout({ target: 'es2020' }))).toBe('0\n');
+});
+
+const BUILD = { module: 'nodenext', outDir: 'out' };
+const OUTPUTS: Readonly<Record<string, Files>> = {
+  'with rootDir': { 'tsconfig.json': config({ ...BUILD, rootDir: 'src' }, { include: ['src'] }) },
+  'without rootDir': { 'tsconfig.json': config(BUILD, { include: ['src'] }) },
+  'of a referenced project': {
+    'tsconfig.json': solution('app.json'),
+    'app.json': config(BUILD, { include: ['src'] }),
+  },
+  'under the condition for CommonJS': {
+    'tsconfig.json': config(BUILD, { include: ['src'] }),
+    'package.json': '{ "imports": { "#a": { "import": "./esm.mjs", "require": "./out/a.js" } } }',
+    'esm.mjs': "export default 'for import';",
+  },
+};
+
+it.each(Object.entries(OUTPUTS))(
+  'follows #imports from old output to its source: %s',
+  (_, files) => {
+    const output = load({
+      'package.json': '{ "type": "module", "imports": { "#a": "./out/a.js" } }',
+      'out/a.js': "export default 'old';",
+      'src/a.ts': "export default 'source';",
+      'main.ts': prints('#a'),
+      ...files,
+    });
+    expect(output).toBe('source\n');
+  },
+);
+
+it('gives import() its own condition in CommonJS', () => {
+  const output = load({
+    ...OUTPUTS['under the condition for CommonJS'],
+    'src/a.ts': "export default 'source';",
+    'main.ts': "void import('#a').then((a) => console.log(a.default));",
+  });
+  expect(output).toBe('for import\n');
 });
 
 it.each(['commonjs', 'module'])('follows paths and baseUrl, with the type %s', (type) => {
@@ -183,8 +284,29 @@ it('mixes CommonJS with paxcheck, ES modules, import.meta and top-level await', 
 it.each([
   ['{ "extends": "@not/installed" }', '@not/installed'],
   ['{ "compilerOptions": { "target" "es2020" } }', "':' expected"],
+  [config({ target: 'es2099' }), 'does not know the target "es2099"'],
+  [config({ target: 2022 }), 'does not know the target 2022'],
+  [config({ module: 'node99' }), 'does not know the module "node99"'],
 ])('refuses to guess what %s means', (text, reason) => {
   const output = load({ 'tsconfig.json': text, 'main.ts': "console.log('has' + ' run');" });
   expect(output).toMatch(new RegExp(`tsconfig.json cannot be read: .*${reason}`));
   expect(output).not.toContain('has run');
+});
+
+it('refuses a file that an unreadable reference may include', () => {
+  const files = {
+    'tsconfig.json': solution('app.json'),
+    'main.ts': "console.log('has' + ' run');",
+  };
+  const app = { files: ['other.ts'] };
+  expect(load({ ...files, 'app.json': config({}, app) })).toBe('has run\n');
+  const output = load({ ...files, 'app.json': config({}, { ...app, extends: '@not/installed' }) });
+  expect(output).toContain('app.json cannot be read');
+});
+
+it('ignores an unknown value that cannot change what the code means', () => {
+  const tsconfig = config({ lib: ['es2099'], moduleResolution: 'node99' });
+  expect(load({ 'tsconfig.json': tsconfig, 'main.ts': "console.log('has run');" })).toBe(
+    'has run\n',
+  );
 });
