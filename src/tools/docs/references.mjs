@@ -17,7 +17,7 @@ const EXAMPLE_NAMES = [
   'main.py',
   'my-model.ts',
   'my-test.ts',
-  'paxcheck/acceptor.py',
+  'paxcheck/acceptor_adapter.py',
   'paxos/adapter.go',
   'paxos.mjs',
   'peer.mjs',
