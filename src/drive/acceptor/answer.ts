@@ -63,14 +63,11 @@ export function decodeAnswer(
       {},
       'Declare "profiles": ["multi"], or omit "decided".',
     );
+  const { slots } = context.tokens;
   const decisions = context.tokens.decodeDecisions(wireDecisions);
+  const decidedSlots = decisions.map(({ slot }) => slot + 1).filter((slot) => slot <= slots);
   return {
-    ...decodeReplies(
-      context,
-      out,
-      request,
-      Math.max(request?.from ?? 0, ...decisions.map(({ slot }) => slot + 1)),
-    ),
+    ...decodeReplies(context, out, request, Math.max(request?.from ?? 0, ...decidedSlots)),
     reportedDecisions: { decisions, replies: answer.replies },
   };
 }

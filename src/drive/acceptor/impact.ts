@@ -260,7 +260,11 @@ export function findSafetyViolation({
   clientValueCount,
 }: ImpactSearchResult): SafetyViolation | null {
   const validityProperty = chosenWasRequested(isClientValue(clientValueCount));
-  for (const { name, holds, run } of exploration.properties) {
+  // A value that nobody proposed may belong to another slot, and then conflicts with no other value.
+  const validityFirst = [...exploration.properties].sort(
+    (a, b) => Number(b.name === validityProperty.name) - Number(a.name === validityProperty.name),
+  );
+  for (const { name, holds, run } of validityFirst) {
     const property =
       name === validityProperty.name
         ? validityProperty

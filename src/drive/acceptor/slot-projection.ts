@@ -3,7 +3,7 @@
  * apply.
  */
 
-import type { History } from '../../../model/history.js';
+import { type History, EMPTY_HISTORY } from '../../../model/history.js';
 import {
   historyIn,
   namesIn,
@@ -32,14 +32,24 @@ export interface SlotProjection {
   readonly names: Alphabet['names'];
 }
 
-/** Splits the history and replies into one projection per slot. */
+/** Returns the replies that cast or report a vote which belongs to no tested slot. */
+export const repliesOutsideSlots = ({ values }: Slots, replies: readonly Reply[]): Reply[] =>
+  replies.filter((reply) => {
+    const vote = reply.kind === 'promise' ? reply.vote : reply.kind === 'accepted' ? reply : null;
+    return vote !== null && vote.value >= values;
+  });
+
+/**
+ * Splits the history and replies into one projection per slot. Replies that belong to no slot get a
+ * further projection, in which nothing was proposed.
+ */
 export function projectOntoSlots(
   bounds: CheckingBounds,
   context: AcceptorHistory,
   replies: readonly Reply[],
 ): SlotProjection[] {
   if (bounds.slots === 1) return [{ slot: 0, context, replies, names: bounds.names }];
-  return slotsOf(bounds).map((slot) => ({
+  const projections = slotsOf(bounds).map((slot) => ({
     slot,
     context: {
       prepares: context.prepares,
@@ -49,6 +59,17 @@ export function projectOntoSlots(
     replies: repliesIn(bounds, replies, slot),
     names: namesIn(bounds, bounds.names, slot),
   }));
+  const otherReplies = repliesOutsideSlots(bounds, replies);
+  if (otherReplies.length === 0) return projections;
+  return [
+    ...projections,
+    {
+      slot: bounds.slots,
+      context: { prepares: context.prepares, accepts: [], history: EMPTY_HISTORY },
+      replies: otherReplies,
+      names: bounds.names,
+    },
+  ];
 }
 
 /** Returns the slots that a reply to this input can concern. */

@@ -3,6 +3,7 @@
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
 import { type Impact, type SuiteEvidence, decideVerdict } from '../../verdict.js';
+import { TYPE_OK_RULE } from '../check-answer.js';
 import { findSafetyViolation } from '../impact.js';
 import { isSafetyRule } from '../review.js';
 import { type SuiteFindings, BALLOTS_TO_LOSE_VALUE } from './findings.js';
@@ -47,11 +48,15 @@ function listGaps(findings: SuiteFindings): string[] {
   return study.machine !== null && cluster !== null && isSettled ? [] : [describeLimit(findings)];
 }
 
-const describeLimit = ({ study, options }: SuiteFindings): string =>
-  study.failure === undefined
-    ? `model checking with ${describeBounds(options)} stopped at the limit of ` +
-      `${options.maxStates} states; raise --max-states`
-    : `no state machine was learned: ${study.failure}`;
+function describeLimit({ study, options, cluster, cases }: SuiteFindings): string {
+  if (study.failure !== undefined) return `no state machine was learned: ${study.failure}`;
+  if (cluster === null && cases.some(({ rule }) => rule === TYPE_OK_RULE))
+    return 'the acceptor names a vote that nobody proposed, so no cluster could be model-checked';
+  return (
+    `model checking with ${describeBounds(options)} stopped at the limit of ` +
+    `${options.maxStates} states; raise --max-states`
+  );
+}
 
 const describeBounds = ({ acceptors, ballots, slots, values }: SuiteFindings['options']): string =>
   `${acceptors} acceptors, ${ballots} ballots` +
@@ -66,24 +71,26 @@ export function isSafeAtAnyLength(check: SuiteFindings['study']['machineCheck'])
 }
 
 /** Returns the phrases for a safety failure, as an infinitive and in the third person. */
-const safetyFailurePhrases = (
-  isRegister: boolean,
-): readonly [failureInfinitive: string, failureThirdPerson: string] =>
-  isRegister ? ['lose an update', 'loses an update'] : ['choose two values', 'chooses two values'];
+function safetyFailurePhrases({
+  subject,
+  cluster,
+}: SuiteFindings): readonly [failureInfinitive: string, failureThirdPerson: string] {
+  if (cluster !== null && findSafetyViolation(cluster)?.name === 'Validity')
+    return ['choose a value that nobody proposed', 'chooses a value that nobody proposed'];
+  return subject.profile.hasMutableValue
+    ? ['lose an update', 'loses an update']
+    : ['choose two values', 'chooses two values'];
+}
 
 export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict): string {
-  const { subject, study, cases, cluster, options, replay, renaming } = findings;
-  const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(
-    subject.profile.hasMutableValue,
-  );
+  const { study, cases, cluster, options, replay, renaming } = findings;
+  const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(findings);
   const boundsText = describeBounds(options);
   if (!acceptorEvidence(findings).tested && verdict === 'inconclusive')
     return `nothing was tested: ${study.failure ?? 'the acceptor never promised or voted'}`;
   switch (verdict) {
     case 'unsafe':
-      return findSafetyViolation(cluster!)?.name === 'Validity'
-        ? 'a cluster with this acceptor can choose a value that nobody proposed'
-        : `a cluster with this acceptor can ${failureInfinitive}`;
+      return `a cluster with this acceptor can ${failureInfinitive}`;
     case 'deviates':
       if (!hasDeviation(findings))
         return (

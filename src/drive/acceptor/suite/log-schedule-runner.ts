@@ -25,11 +25,13 @@ import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 import type { Input } from '../alphabet.js';
 import {
   type AcceptorViolation,
+  INITIAL_ACCEPTOR_CONTEXT,
   findReplyViolations,
   checkDecisionIsChosen,
 } from '../check-answer.js';
 import { CLUSTER_SIZE } from '../impact.js';
 import { isSafetyRule } from '../review.js';
+import { repliesOutsideSlots } from '../slot-projection.js';
 import { type LogMove, LOG_TEST_BALLOTS, SUBJECT_INDEX, VALUES_PER_SLOT } from './log-schedules.js';
 import type { InputFailure } from './refusals.js';
 
@@ -54,7 +56,8 @@ export interface LogViolation {
   readonly ruleViolation: AcceptorViolation;
   /** Equal for violations of one condition by the same ballots and values, in whichever slot. */
   readonly kind: string;
-  readonly slot: number;
+  /** Undefined if the answer names a slot or value that the test does not have. */
+  readonly slot: number | undefined;
   /** The value that the acceptor wrongly reported as decided, if that is the violation. */
   readonly reportedDecision?: Value;
   /** The steps that the single-decree model of the affected slot took, up to the violation. */
@@ -196,9 +199,13 @@ class ScheduleRunner {
     this.steps.push({ input, answer });
     const { decisions = [], replies } = answer.reportedDecisions ?? { replies: answer.replies };
     for (const reply of replies)
-      if (reply.kind === 'accepted')
+      if (reply.kind === 'accepted' && reply.value < tokens.values)
         this.highestVotedSlot = Math.max(this.highestVotedSlot, slotOf(tokens, reply.value));
     for (const { slot, value } of decisions) {
+      if (slot >= this.transitionsBySlot.length) {
+        this.recordViolation(undefined, checkDecisionIsChosen(value, [], tokens.names), []);
+        continue;
+      }
       const reportedDecision = value - slot * VALUES_PER_SLOT;
       this.recordViolation(
         slot,
@@ -231,6 +238,14 @@ class ScheduleRunner {
           !decisions.some((decision) => decision.slot === slot));
       for (const reply of repliesIn(tokens, replies, slot).filter(isUsedByLeader))
         this.recordReply(slot, reply);
+    }
+    for (const reply of repliesOutsideSlots(tokens, replies)) {
+      const violations = findReplyViolations(INITIAL_ACCEPTOR_CONTEXT, reply, tokens.names);
+      this.recordViolation(
+        undefined,
+        violations.filter(({ rule }) => isSafetyRule(rule)),
+        [],
+      );
     }
     if (
       caps.persist === true &&
@@ -274,7 +289,7 @@ class ScheduleRunner {
   }
 
   private recordViolation(
-    slot: number,
+    slot: number | undefined,
     [ruleViolation]: readonly AcceptorViolation[],
     operands: readonly unknown[],
     details: Pick<LogViolation, 'reportedDecision'> = {},
@@ -284,7 +299,7 @@ class ScheduleRunner {
         ruleViolation,
         kind: JSON.stringify([ruleViolation.conjunct, operands]),
         slot,
-        transitions: [...this.transitionsBySlot[slot]!],
+        transitions: slot === undefined ? [] : [...this.transitionsBySlot[slot]!],
         steps: this.steps,
         ...details,
       };

@@ -234,6 +234,7 @@ function findSafetyImpact(
   { tokens }: AcceptorSubject,
   { slot, transitions, reportedDecision, ruleViolation: { rule } }: LogViolation,
 ): Consequence | undefined {
+  if (slot === undefined) return undefined;
   const start = initialCluster(SINGLE_SLOT_PROTOCOL);
   const protocol: Synod =
     reportedDecision === undefined
@@ -308,22 +309,24 @@ function toViolationCase(
     inputs: steps.map(({ input }) => formatAcceptorInput(input, names)),
     steps: steps.map(({ input, answer }) => formatAcceptorStep(input, answer, names)),
     expected:
-      reportedDecision !== undefined
-        ? `no decision in slot ${slot + 1} other than the chosen value`
-        : ruleViolation.rule === 'promise-reports-highest-vote'
-          ? `the highest vote in slot ${slot + 1}, a floor above that slot, or a refusal`
-          : 'a refusal',
+      slot === undefined
+        ? 'only values that were proposed, each in the slot of its proposal'
+        : reportedDecision !== undefined
+          ? `no decision in slot ${slot + 1} other than the chosen value`
+          : ruleViolation.rule === 'promise-reports-highest-vote'
+            ? `the highest vote in slot ${slot + 1}, a floor above that slot, or a refusal`
+            : 'a refusal',
     got:
-      reportedDecision === undefined
-        ? formatAcceptorReplies(lastAnswer.reportedDecisions?.replies ?? lastAnswer.replies, names)
-        : formatDecisions(lastAnswer, names),
+      ruleViolation.rule === 'decision-has-quorum'
+        ? formatDecisions(lastAnswer, names)
+        : formatAcceptorReplies(lastAnswer.reportedDecisions?.replies ?? lastAnswer.replies, names),
   };
 }
 
 export const summarizeLongLogFailure = ({ slots, consequence }: LongLogFailure): string =>
   consequence === undefined
     ? `the acceptor violates a rule in a replicated log of ${slots} slots; no ` +
-      'tested run chooses two values as a result, but other runs might'
+      'tested run is unsafe as a result, but other runs might be'
     : 'a cluster with this acceptor can ' +
       (consequence.property === 'Validity'
         ? 'decide a value that nobody proposed'

@@ -1,7 +1,8 @@
 /**
  * Converts ballots and values between the wire format and the model for Multi-Paxos acceptors. On
  * the wire a vote has a slot number; in the model, the value's index encodes the slot
- * (model/slots.ts).
+ * (model/slots.ts). A value in a slot beyond the tested ones was never proposed there, so it gets an
+ * index above all slots, like any other value that was never proposed.
  */
 
 import { slotOf, valuesInSlot } from '../../../../model/slots.js';
@@ -20,6 +21,7 @@ import type {
   DriveRequest,
   DriveVote,
 } from '../../../trace/wire/wire.js';
+import { formatWireValue, jsonValueKey } from './token-text.js';
 import {
   type BallotKind,
   type BallotMention,
@@ -47,13 +49,13 @@ export class SlotTokenCodec extends TokenCodec {
   override get names(): Names {
     if (this.slots === 1) return super.names;
     const valuesPerSlot = valuesInSlot(this);
-    const { names } = new TokenCodec(this.kind, this.naming);
+    const names = super.names;
     return {
       ...names,
       value: (value) =>
         value < this.values
           ? `${names.value(value % valuesPerSlot)} in slot ${slotOf(this, value) + 1}`
-          : super.names.value(value - this.values + valuesPerSlot),
+          : names.value(value),
     };
   }
 
@@ -79,7 +81,7 @@ export class SlotTokenCodec extends TokenCodec {
 
   /**
    * Decodes a reply. A promise becomes one model reply per slot with the highest vote in that slot.
-   * Votes in slots beyond the tested ones are ignored.
+   * It becomes none if it covers no tested slot and reports only values that were proposed.
    */
   override decodeReplies(message: DriveReply): Reply[] {
     if (message.kind === 'nack') return [this.decodeReply(message)];
@@ -87,8 +89,11 @@ export class SlotTokenCodec extends TokenCodec {
     if (message.kind === 'accepted')
       return this.decodeVotes([message]).map((vote) => ({ kind: 'accepted', ...vote }));
     const trimmedSlotCount = (message.floor ?? 1) - 1;
-    if (trimmedSlotCount >= this.slots) return [];
-    const votes = this.decodeVotes(message.votes);
+    const coversTestedSlot = trimmedSlotCount < this.slots;
+    const votes = this.decodeVotes(message.votes).filter(
+      ({ value }) => coversTestedSlot || value >= this.values,
+    );
+    if (!coversTestedSlot && votes.length === 0) return [];
     const highestVotes = votes.filter((vote) =>
       votes.every(
         (otherVote) =>
@@ -135,23 +140,27 @@ export class SlotTokenCodec extends TokenCodec {
   decodeDecisions(
     wireDecisions: readonly DriveDecision[],
   ): { readonly slot: number; readonly value: Value }[] {
-    return wireDecisions.flatMap((decision) =>
-      this.decodeVotes([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
-        slot: decision.slot - 1,
-        value,
-      })),
-    );
+    return wireDecisions.map(({ slot, value }) => ({
+      slot: slot - 1,
+      value: this.indexInSlot(value, slot),
+    }));
   }
 
   private decodeVotes(votes: readonly SlotVote[]): Vote[] {
-    return votes
-      .filter(({ slot = 1 }) => slot <= this.slots)
-      .map(({ slot = 1, ...vote }) => {
-        const { ballot, value } = this.vote(vote);
-        return {
-          ballot,
-          value: value < this.values ? (slot - 1) * valuesInSlot(this) + value : value,
-        };
-      });
+    return votes.map(({ slot = 1, ballot, value }) => ({
+      ballot: this.rankOf(ballot),
+      value: this.indexInSlot(value, slot),
+    }));
+  }
+
+  private indexInSlot(value: unknown, slot: number): Value {
+    const index = this.indexOf(value);
+    const isOnlySlot = slot === 1 && this.slots === 1;
+    if (isOnlySlot || (slot <= this.slots && index < this.values))
+      return (slot - 1) * valuesInSlot(this) + index;
+    return this.indexOfUnproposed(
+      `${slot} ${jsonValueKey(value)}`,
+      `${formatWireValue(value)} in slot ${slot}`,
+    );
   }
 }

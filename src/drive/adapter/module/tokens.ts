@@ -80,7 +80,8 @@ export class TokenCodec {
   readonly owners: readonly string[];
   private readonly ranks: ReadonlyMap<string, Ballot>;
   private readonly valueKeys: readonly string[];
-  private readonly unproposedValueKeys: string[] = [];
+  /** The values that were never proposed, in order of appearance. They follow the tested ones. */
+  private readonly unproposedValues: { readonly key: string; readonly name: string }[] = [];
   /**
    * Ballots that the acceptor mentioned but the tests never use. They all map to one model ballot,
    * just above the tested ballots.
@@ -132,14 +133,10 @@ export class TokenCodec {
               ? [...this.unusedBallots].join()
               : '(unknown)'
             : formatBallotToken(ballots[rank - 1]!),
-      value: (index) => {
-        const unproposedKey = this.unproposedValueKeys[index - values.length];
-        return index < values.length
+      value: (index) =>
+        index < values.length
           ? formatWireValue(values[index])
-          : unproposedKey === undefined
-            ? PLAIN_NAMES.value(index)
-            : formatWireValue((JSON.parse(unproposedKey) as unknown[])[0]);
-      },
+          : (this.unproposedValues[index - this.values]?.name ?? PLAIN_NAMES.value(index)),
     };
   }
 
@@ -179,9 +176,12 @@ export class TokenCodec {
   indexOf(value: unknown): Value {
     const key = jsonValueKey(value);
     const index = this.valueKeys.indexOf(key);
-    if (index >= 0) return index;
-    if (!this.unproposedValueKeys.includes(key)) this.unproposedValueKeys.push(key);
-    return this.values + this.unproposedValueKeys.indexOf(key);
+    return index >= 0 ? index : this.indexOfUnproposed(key, formatWireValue(value ?? null));
+  }
+
+  protected indexOfUnproposed(key: string, name: string): Value {
+    const position = this.unproposedValues.findIndex((known) => known.key === key);
+    return this.values + (position >= 0 ? position : this.unproposedValues.push({ key, name }) - 1);
   }
 
   vote({ ballot, value }: { readonly ballot: BallotToken; readonly value?: unknown }): Vote {
