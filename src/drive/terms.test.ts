@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { modelLeader } from '../../conformance/subjects/model-leader.js';
 import {
   type AcceptorModule,
   type AnyReport,
@@ -63,6 +64,40 @@ describe('the report on a module', { tags: 'long' }, () => {
     expect([verdict, summary]).toEqual(['conforms', expect.stringMatching(/^the acceptor /)]);
     const advised = { ...acceptorWith(0), capabilities: { crash: true } };
     expect((await driveModule(advised, 'm', BOUNDS)).verdict).toBe('unsafe');
+  });
+
+  test('asks only for the limits that are not declared', async () => {
+    const listUntested = async (limits: Partial<AcceptorModule>): Promise<string> =>
+      (await driveModule({ ...acceptorWith(0), ...limits }, 'm', BOUNDS)).notChecked.join();
+    expect(await listUntested({})).toMatch(/export ballots.*export values/);
+    expect(
+      await listUntested({ ballots: { kind: 'integer', max: 99 }, values: { kind: 'word' } }),
+    ).not.toMatch(/export (ballots|values)/);
+  });
+
+  test.each<[string, AcceptorModule, string]>([
+    ['no node', acceptorWith(0), 'paxcheck init --template cluster'],
+    ['a node', threeRoles, '--role cluster'],
+  ])('with %s says how to test a cluster after a pass', async (_, module, advice) => {
+    expect((await driveModule(module, 'm', BOUNDS)).next.at(-1)).toContain(advice);
+  });
+
+  test('does not speak of two values if all leaders invent the same one', async () => {
+    const { createLeader, ...leaderModule } = modelLeader();
+    const inventor: NodeModule = {
+      ...leaderModule,
+      async createLeader(init) {
+        const leader = await createLeader!(init);
+        return {
+          propose: () => leader.propose('invented'),
+          deliver: (message, from) => leader.deliver(message, from),
+          fire: (timer) => leader.fire!(timer),
+        };
+      },
+    };
+    const report = await driveRoleModule('leader', inventor, 'm', { length: 1 });
+    expect([report.verdict, report.consequence?.property]).toEqual(['unsafe', 'Validity']);
+    expect(describeAnyReport(report, {}).join()).not.toMatch(/two values|disagreement/);
   });
 
   test('leads with a violation whose impact is unknown, and then names the limit', async () => {

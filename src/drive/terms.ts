@@ -28,6 +28,8 @@ export function withExportedRoles(hello: HelloAnswer, module: Factories | undefi
   return { ...hello, exportedRoles: exported.map(({ role }) => role) };
 }
 
+export type DeclaredLimit = 'ballots.max' | 'values.kind';
+
 export type Capability = keyof DriveCaps;
 
 /** What a module must do besides exporting a capability. */
@@ -65,6 +67,12 @@ export class Terms {
       : `declare "${name}": ${json} in ${this.place}`;
   }
 
+  /** Returns true if the user has declared the largest ballot, or the kind of values. */
+  hasDeclared(limit: DeclaredLimit): boolean {
+    const { ballots, values } = this.hello;
+    return (limit === 'ballots.max' ? ballots?.max : values?.kind) !== undefined;
+  }
+
   /** Tells the user to add a capability. */
   enable(name: Capability): string {
     if (this.noun === 'adapter') return `declare caps.${name}`;
@@ -87,13 +95,25 @@ export class Terms {
     return `restarts (${this.enable('crash')}${this.noun === 'module' ? '' : ' or caps.restart'})`;
   }
 
+  /** The values of `--role` that the subject supports. */
+  private get offeredRoles(): string[] {
+    const { roles, exportedRoles = [] } = this.hello;
+    return [...roles.map((role) => (role === 'node' ? 'cluster' : role)), ...exportedRoles];
+  }
+
+  /** What to test after a single role has passed. */
+  get nextTest(): string {
+    return (
+      'To test all roles together, run a cluster test' +
+      (this.offeredRoles.includes('cluster')
+        ? ' with --role cluster.'
+        : ': "paxcheck init --template cluster".')
+    );
+  }
+
   /** Lists the subject's other roles, each with the way to test it. */
   listUntestedRoles(testedRole: string): string[] {
-    const { roles, exportedRoles = [] } = this.hello;
-    const offered = [
-      ...roles.map((role) => (role === 'node' ? 'cluster' : role)),
-      ...exportedRoles,
-    ];
+    const offered = this.offeredRoles;
     return ROLES.filter(({ role }) => role !== testedRole && offered.includes(role)).map(
       ({ role, factory, libraryFunction }) =>
         this.noun === 'module'

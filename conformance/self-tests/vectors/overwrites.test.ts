@@ -63,9 +63,16 @@ describe('drive', () => {
       const { verdict, symptom, next } = await drive(acceptor(fault));
       expect([verdict, symptom?.rule]).toEqual(['unsafe', 'restart-remembers']);
       // No declaration rules out a word.
-      expect(next.join().includes('declare its limits')).toBe(fault === TEXT);
+      expect(next.join()).not.toContain('specific values');
+      expect(next.join().includes('which the declared ballots.max allows')).toBe(fault === TEXT);
+      expect(next.join()).not.toContain('declare its limits');
     },
   );
+
+  test('advises declaring the largest ballot if none is declared', { tags: 'long' }, async () => {
+    const { next } = await drive(overwritingRoles(TEXT));
+    expect(next.join()).toContain('declare its limits: export ballots');
+  });
 
   test(
     'does not take a file that no longer parses for an unsupported value',

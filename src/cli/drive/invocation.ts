@@ -11,6 +11,7 @@ const OMITTED_OPTIONS = [
   'role',
   'maelstrom',
   'out',
+  'dot',
   'format',
   'json',
   'verbose',

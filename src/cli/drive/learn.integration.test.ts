@@ -27,6 +27,7 @@ describe('paxcheck learn', () => {
     );
     expect(status).toBe(1);
     expect(stdout).toContain('2 differences from the reference acceptor');
+    expect(stdout).toContain('\nReproduce: paxcheck learn --length 2 --module ');
     expect(stdout).toContain(
       '\n  Confirmed by replaying this run on the implementation (3 acceptors, 11 inputs).\n',
     );

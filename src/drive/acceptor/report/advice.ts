@@ -66,7 +66,5 @@ export function adviceFor(
   ];
   if (advice.length > 0) return advice;
   if (verdict === 'inconclusive') return [adviceForInconclusive(failure)];
-  return [
-    'To test more, raise --length, or check traces of a whole cluster with "paxcheck check".',
-  ];
+  return ['To test the acceptor further, raise --length.'];
 }

@@ -14,7 +14,7 @@ import {
   composeCommonReport,
   ruleResultOf,
 } from '../../common-report.js';
-import type { Terms } from '../../terms.js';
+import type { DeclaredLimit } from '../../terms.js';
 import type { Impact } from '../../verdict.js';
 import { UNEQUAL_WORDS } from '../alternative-namings.js';
 import { findViolationsInRun } from '../blame.js';
@@ -42,20 +42,27 @@ import type { AcceptorReport, Consequence } from './acceptor-report.js';
 import { adviceFor } from './advice.js';
 import { listAssumptions, listUncheckedAspects } from './report-caveats.js';
 
-/** Returns true if the findings need no ballot or value that an adapter could declare unsupported. */
-function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): boolean {
+/** Returns advice if the findings need ballots or values that an adapter could declare unsupported. */
+function adviseOnLimits({ naming, renaming, subject: { tokens, terms } }: SuiteFindings): string[] {
   const defaults = defaultNaming(tokens.kind, naming.ballots.length, naming.values.length);
-  const words = { ...defaults, values: UNEQUAL_WORDS.slice(0, naming.values.length) };
-  return [defaults, words].some(({ ballots, values }) =>
-    isSameJson([ballots, values], [naming.ballots, naming.values]),
+  const needsUnusualBallots =
+    !isSameJson(defaults.ballots, naming.ballots) ||
+    renaming?.lowestUnsupportedBallots !== undefined;
+  const needsUnusualValues = ![defaults.values, UNEQUAL_WORDS.slice(0, naming.values.length)].some(
+    (values) => isSameJson(values, naming.values),
   );
+  const advise = (noun: 'ballots' | 'values', limit: DeclaredLimit, json: string): string =>
+    `The result depends on the specific ${noun}` +
+    (terms.hasDeclared(limit)
+      ? `, which the declared ${limit} allows.`
+      : '. If the implementation does not need to support them, declare its limits: ' +
+        `${terms.declare(noun, json)}.`);
+  return [
+    needsUnusualBallots &&
+      advise('ballots', 'ballots.max', `{"kind": "${tokens.kind}", "max": ...}`),
+    needsUnusualValues && advise('values', 'values.kind', '{"kind": ...}'),
+  ].filter((advice) => advice !== false);
 }
-
-const adviseDeclaringLimits = (terms: Terms): string =>
-  'The result depends on the specific ballots or values. If the implementation ' +
-  'does not need to support them, declare its limits: ' +
-  `${terms.declare('ballots', '{"kind": ..., "max": ...}')}, or ` +
-  `${terms.declare('values', '{"kind": ...}')}.`;
 
 /**
  * The rules that test inputs can exercise. promise-has-prepare is omitted because only an
@@ -132,9 +139,8 @@ export function composeAcceptorReport(
         deviations.map(({ property }) => property),
         study.failure,
       ),
-      ...(hasOrdinaryNaming(findings) && findings.renaming?.lowestUnsupportedBallots === undefined
-        ? []
-        : [adviseDeclaringLimits(subject.terms)]),
+      ...adviseOnLimits(findings),
+      ...(common.verdict === 'conforms' ? [subject.terms.nextTest] : []),
     ],
   };
 }

@@ -62,7 +62,7 @@ export function composeLearnResult(
 
 /** Formats the learn report as lines of text. */
 export const describeLearned = (report: LearnReport, options: DriveTextOptions = {}): string[] => [
-  ...describeReport({ ...report, format: 'paxcheck-drive' }, options),
+  ...describeReport(report, options),
   ...[...differenceLines(report), ...dialectLines(report)].map(toReportLine),
 ];
 

@@ -2,6 +2,7 @@
 
 import { count, plural } from '../../../base/base.js';
 import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
+import type { DeclaredLimit } from '../../terms.js';
 import { highestTestedCounter } from '../alternative-namings.js';
 import type { SuiteFindings, SuiteOptions } from '../suite/findings.js';
 import type { AcceptorStudy } from '../suite/study.js';
@@ -89,6 +90,8 @@ export function listUncheckedAspects({
 }: SuiteFindings): string[] {
   const { terms } = subject;
   const higherBallots = `{"kind": "${subject.tokens.kind}", "max": "..."}`;
+  const adviseUnlessDeclared = (limit: DeclaredLimit, advice: string): string =>
+    terms.hasDeclared(limit) ? `beyond the declared ${limit}` : advice;
   return [
     ...terms.listUntestedRoles('acceptor'),
     ...(cluster?.exploration.reduced
@@ -114,7 +117,7 @@ export function listUncheckedAspects({
     ...(renaming === null
       ? []
       : [
-          `ballots above ${highestTestedCounter(subject.maxBallot)} (${terms.declare('ballots', higherBallots)})`,
+          `ballots above ${highestTestedCounter(subject.maxBallot)} (${adviseUnlessDeclared('ballots.max', terms.declare('ballots', higherBallots))})`,
         ]),
     ...(renaming === null ? ['large ballots and unusual values'] : []),
     ...(subject.tokens.kind === 'integer'
@@ -123,7 +126,7 @@ export function listUncheckedAspects({
     ...(subject.valueKind === 'json'
       ? []
       : [
-          `values other than ${subject.valueKind}s (${terms.declare('values', '{"kind": "json"}')})`,
+          `values other than ${subject.valueKind}s (${adviseUnlessDeclared('values.kind', terms.declare('values', '{"kind": "json"}'))})`,
         ]),
     FIXED_LIMITS.races,
     FIXED_LIMITS.time,

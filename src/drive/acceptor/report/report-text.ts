@@ -22,7 +22,15 @@ import { TYPE_OK_RULE } from '../check-answer.js';
 import { describeSuiteGuarantee } from '../suite/bounds.js';
 import type { AcceptorReport, Consequence } from './acceptor-report.js';
 
-export function describeReport(report: AcceptorReport, options: DriveTextOptions = {}): string[] {
+/** The report of `drive`, or the part of it that the report of `learn` shares. */
+type AnyAcceptorReport = Omit<AcceptorReport, 'format'> & {
+  readonly format: AcceptorReport['format'] | 'paxcheck-learn';
+};
+
+export function describeReport(
+  report: AnyAcceptorReport,
+  options: DriveTextOptions = {},
+): string[] {
   const deviationLines = report.deviations.flatMap(({ property, because }) => [
     '',
     `Consequence: a cluster violates ${property}`,
@@ -33,7 +41,7 @@ export function describeReport(report: AcceptorReport, options: DriveTextOptions
     {
       describe: describeCase,
       summarize: ({ rule, inputs }) => `${rule}, with the inputs ${inputs.join('; ')}`,
-      reproduce: (cause) => reproduceCommands(cause, options),
+      reproduce: (cause) => reproduceCommands(report, cause, options),
       consequences: [
         ...counterexampleLines(report),
         ...deviationLines,
@@ -60,14 +68,23 @@ export const describeCase = (violation: ViolationCase, verbose: boolean): Violat
   labelledDetails: violationDetails(violation, ruleSentence(violation.rule), verbose),
 });
 
-/** Returns the command that sends only the violating inputs, or nothing if there is no adapter. */
+/**
+ * Returns two commands, or none if there is no adapter. The verdict rests on all that the suite
+ * learns, so only the whole suite reproduces it. The second command shows just this violation.
+ */
 export function reproduceCommands(
+  { format }: AnyAcceptorReport,
   { inputs }: ViolationCase,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
   if (invocation === null) return [];
-  const words = ['--inputs', inputs.join('; '), ...invocation.adapterArguments];
-  return [['Reproduce', `paxcheck drive ${formatCommand(words)}`]];
+  const commandWith = (...words: string[]): string =>
+    `paxcheck ${formatCommand([...words, ...invocation.adapterArguments])}`;
+  const suite = format === 'paxcheck-learn' ? 'learn' : 'drive';
+  return [
+    ['Reproduce', commandWith(suite, ...invocation.boundArguments)],
+    ['Sequence', commandWith('drive', '--inputs', inputs.join('; '))],
+  ];
 }
 
 /**
@@ -90,11 +107,15 @@ function violatedRulesLines({ breaks }: Consequence, symptom: ViolationCase | un
 export const describeConsequence = ({ property, actions, cluster }: Consequence): string =>
   `a cluster can violate ${property} in ${plural(actions, 'step')} (${cluster})`;
 
-function counterexampleLines({ consequence, symptom }: AcceptorReport): string[] {
+function counterexampleLines({ consequence, symptom }: AnyAcceptorReport): string[] {
   if (consequence === undefined) return [];
   return [
     ...consequenceSection(describeConsequence(consequence), consequence),
-    ...indent([...violatedRulesLines(consequence, symptom), ...replayLines(consequence.replay)]),
+    ...indent([
+      ...violatedRulesLines(consequence, symptom),
+      "The leaders in this run are paxcheck's textbook leaders, not yours.",
+      ...replayLines(consequence.replay),
+    ]),
   ];
 }
 
@@ -113,7 +134,7 @@ function replayLines(replay: Consequence['replay']): string[] {
   ];
 }
 
-function nondeterminismLines({ nondeterministic: nondeterminism }: AcceptorReport): string[] {
+function nondeterminismLines({ nondeterministic: nondeterminism }: AnyAcceptorReport): string[] {
   if (nondeterminism === undefined) return [];
   return [
     '',
@@ -136,7 +157,7 @@ function describeClusterBounds({ cluster }: AcceptorReport['bounds']): string {
   );
 }
 
-function boundsLines({ bounds, besides }: AcceptorReport): string[] {
+function boundsLines({ bounds, besides }: AnyAcceptorReport): string[] {
   const restartText = {
     crash: 'with restarts',
     kill: `with restarts in sequences of up to ${bounds.restartLength}`,
@@ -154,7 +175,7 @@ function boundsLines({ bounds, besides }: AcceptorReport): string[] {
   ];
 }
 
-function statisticsLines({ bounds }: AcceptorReport): string[] {
+function statisticsLines({ bounds }: AnyAcceptorReport): string[] {
   const { restarts, cluster, walks, learnedStates, suite, otherNames, histories, logs } = bounds;
   return [
     `The exhaustive test ran ${plural(bounds.sequences, 'sequence')}. ` +

@@ -292,7 +292,7 @@ function summarizeCase({ steps, breaksSafety, verdict, next, impossibility }: Ca
   if (rules.length === 0) return 'no violations in this sequence';
   return (
     `this sequence violates ${rules.join(', ')}; ` +
-    (breaksSafety ? 'agreement is at risk' : 'no safety rule is violated, even with one more input')
+    (breaksSafety ? 'safety is at risk' : 'no safety rule is violated, even with one more input')
   );
 }
 
@@ -315,7 +315,7 @@ export function describeCaseReport(report: CaseReport): string[] {
       ? []
       : ['With one more input:', ...formatStep(followUpViolation, steps.length + 1)]),
     '',
-    'This verdict covers only this sequence. To model-check a cluster, omit --inputs.',
+    'This verdict covers only this sequence, and is never "unsafe". To model-check a cluster, omit --inputs.',
   ];
   return [
     formatHeadline({ ...report, summary: summarizeCase(report) }, {}),

@@ -194,6 +194,16 @@ function roleEvidence(session: RoleSession): SuiteEvidence {
   };
 }
 
+/** Returns true if the violation leads to a value that nobody proposed, but not to a second value. */
+function violatesOnlyValidity({ impact }: RoleViolation): boolean {
+  const failures = impact?.findings.filter(({ severity }) => severity === 'consensus') ?? [];
+  return (
+    impact?.consequence?.consequence.kind !== 'disagreement' &&
+    failures.length > 0 &&
+    failures.every(({ rule }) => rule === 'validity')
+  );
+}
+
 function summarize(
   session: RoleSession,
   verdict: Verdict,
@@ -203,7 +213,11 @@ function summarize(
   if (verdict === 'unsafe')
     return (
       `a cluster with this ${role} can ` +
-      (session.profile.hasMutableValue ? 'lose an update' : 'choose or decide two values') +
+      (violatesOnlyValidity(session.findings.unsafeViolation!)
+        ? 'decide a value that nobody proposed'
+        : session.profile.hasMutableValue
+          ? 'lose an update'
+          : 'choose or decide two values') +
       (restsOnTrimmedSlot(session.findings) ? ' if its acceptors trim their logs' : '')
     );
   if (!tested && !isNondeterministic(session))
@@ -295,11 +309,11 @@ function registerCaseDetails(
  * Describes the safety impact of a violation: the continuation that leads to a disagreement or lost
  * update.
  */
-function describeImpact({
-  config,
-  impact,
-  finding: { slot },
-}: RoleViolation): NonNullable<RoleReport['consequence']> | undefined {
+function describeImpact(
+  violation: RoleViolation,
+): NonNullable<RoleReport['consequence']> | undefined {
+  const { config, impact } = violation;
+  const { slot } = violation.finding;
   const consequence = impact?.consequence?.consequence;
   const cluster =
     `${slot === undefined ? '' : `in slot ${slot}, `}all nodes behave ` +
@@ -314,7 +328,7 @@ function describeImpact({
   if (consequence?.kind !== 'disagreement')
     return (
       consensusFinding && {
-        property,
+        property: violatesOnlyValidity(violation) ? 'Validity' : property,
         because: consensusFinding.got,
         cluster,
         actions: 0,
@@ -570,8 +584,7 @@ function suggestNextSteps(
   if (profile.hasSlots && noop === undefined && rules.includes('validity'))
     advice.push(adviseDeclaringNoop(subject.terms));
   if (role === 'leader') advice.push(...suggestAdapterChanges(subject, findings));
-  if (advice.length > 0) return advice;
-  return verdict === 'inconclusive'
-    ? []
-    : ['To test all roles together, run a cluster test: "paxcheck init --template cluster".'];
+  const hasNothingToFix =
+    verdict === 'conforms' || (verdict !== 'inconclusive' && advice.length === 0);
+  return hasNothingToFix ? [...advice, subject.terms.nextTest] : advice;
 }

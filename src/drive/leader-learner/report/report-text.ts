@@ -48,10 +48,10 @@ function reproduceCommands(
 
 /** Summarizes the safety impact of the violation in one line. */
 export const describeRoleConsequence = (
-  { actions, cluster }: NonNullable<RoleReport['consequence']>,
+  { property, actions, cluster }: NonNullable<RoleReport['consequence']>,
   profile: RoleReport['profile'],
 ): string =>
-  `${driveProfileNamed(profile).failureWording.noun} ` +
+  `${property === 'Validity' ? 'an invalid decision' : driveProfileNamed(profile).failureWording.noun} ` +
   (actions === 0 ? 'in this scenario' : `after ${plural(actions, 'more step')} (${cluster})`);
 
 const consequenceLines = ({ consequence, profile }: RoleReport): string[] =>
