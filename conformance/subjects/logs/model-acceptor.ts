@@ -37,6 +37,8 @@ export function logMutantAcceptor(mutant: LogMutant): AcceptorModule {
   };
   return {
     profiles: ['multi'],
+    // The model has room for only a few values, which all instances share.
+    values: { kind: 'word' },
     disks: 'names',
     capabilities: { crash: true, decided: true, gaps: true, from: true },
     createAcceptor({ dir }) {
