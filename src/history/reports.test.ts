@@ -35,6 +35,27 @@ it.each([
   expect(text).toMatch(explanation);
 });
 
+it.each([
+  [write('4'), read('"4"'), /"4", which no operation writes. It was written as 4,.*line 1 /],
+  [write('["4"]'), read('[4]'), /written as \["4"\], which differs only in type/],
+  [write('4'), ['cas', '["4" 5]', 'ok'], /expected "4", .*written as 4,/],
+])('says if %j and %j differ only in type', async (first, second, explanation) => {
+  const { text } = await checkOperations(first, second);
+  expect(text).toMatch(explanation);
+  expect(text).not.toContain('--initial-value');
+});
+
+it.each([
+  ['', true],
+  [':initial-value 3', false],
+  [':initial-value "9"', false],
+])('asks for the initial value only if it is not stated: "%s"', async (field, isAsked) => {
+  const { verdict, text } = await checkOperations([...read('9'), field], write('1'), read('1'));
+  expect(verdict).toBe('unsafe');
+  expect(text.includes('--initial-value')).toBe(isAsked);
+  expect(text.includes('differs only in type')).toBe(field.includes('9'));
+});
+
 it("takes an update's value as it was stored, if reads return that form", async () => {
   const writes = [
     write('"a"', '{:text "a", :revision 4}'),

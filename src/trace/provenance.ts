@@ -66,6 +66,8 @@ export interface HistoryProvenance extends Pick<MapProvenance, 'unreadable'> {
   readonly lacksObservedWrite?: true;
   /** Set if this register has compare-and-set operations, but none succeeded in any register. */
   readonly lacksAppliedCas?: true;
+  /** Set if the user or the history states the initial value. */
+  readonly isInitialStated?: true;
   /** The initial value, if it was inferred and a client found it. */
   readonly assumedInitial?: 0 | null;
 }

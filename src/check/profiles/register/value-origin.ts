@@ -9,12 +9,27 @@ const EMPTY_READ_NOTE =
   ', so the register was empty (Knossos accepts a read of nil in any state; record a read ' +
   'without a result as :fail)';
 
-/** Returns a clause about the value that the response has read or compared, or ''. */
+const TYPE_NOTE = 'which differs only in type, so check how the clients record values';
+const INITIAL_VALUE_NOTE = ' (if the register started with it, pass --initial-value)';
+
+interface Origin {
+  /** A clause about the value, or ''. */
+  readonly text: string;
+  /** The request that the clause mentions. */
+  readonly line?: number;
+}
+
+const NO_ORIGIN: Origin = { text: '' };
+
+/** Is equal for values that differ only in which of their parts are strings, as 4 and "4" do. */
+const untypedFormOf = (value: unknown): string => canonicalJson(value).replaceAll(/\\?"/g, '');
+
+/** Describes where the value that the response has read or compared comes from. */
 export function describeOrigin(
   { event: response, line }: TracedEvent,
   { header, events }: Trace,
-): string {
-  if (response.kind !== 'returned' || response.applied === false) return '';
+): Origin {
+  if (response.kind !== 'returned' || response.applied === false) return NO_ORIGIN;
   const requests = events.flatMap(({ event, line: at }) =>
     event.kind === 'propose' ? [{ event, at }] : [],
   );
@@ -23,16 +38,24 @@ export function describeOrigin(
     .at(-1)?.event;
   const isCompared = request?.does === 'compare-and-set';
   const value = isCompared ? request.expected : response.value;
-  if (value === undefined || (!isCompared && request?.does !== 'read')) return '';
-  const isHistory = historyProvenanceOf(header) !== undefined;
-  if (value === null && isHistory && !isCompared) return EMPTY_READ_NOTE;
+  if (value === undefined || (!isCompared && request?.does !== 'read')) return NO_ORIGIN;
+  const history = historyProvenanceOf(header);
+  if (value === null && history !== undefined && !isCompared) return { text: EMPTY_READ_NOTE };
   const isValue = (other: unknown): boolean =>
     other !== undefined && canonicalJson(other) === canonicalJson(value);
-  if (
-    isValue(header.initial) ||
-    requests.some(({ event }) => event.does !== 'read' && isValue(event.value))
-  )
-    return '';
-  const advice = isHistory ? ' (if the register started with it, pass --initial-value)' : '';
-  return `${isCompared ? `, although it expected ${showJson(value)}` : ''}, which no operation writes${advice}`;
+  const writes = requests.filter(({ event }) => event.does !== 'read');
+  if (isValue(header.initial) || writes.some(({ event }) => isValue(event.value))) return NO_ORIGIN;
+  const text = `${isCompared ? `, although it expected ${showJson(value)}` : ''}, which no operation writes`;
+  const differsInType = (other: unknown): boolean =>
+    other !== undefined && untypedFormOf(other) === untypedFormOf(value);
+  const write = writes.filter(({ event, at }) => at < line && differsInType(event.value)).at(-1);
+  if (write !== undefined)
+    return {
+      text: `${text}. It was written as ${showJson(write.event.value)}, ${TYPE_NOTE}`,
+      line: write.at,
+    };
+  const isInitialStated = history === undefined || history.isInitialStated === true;
+  if (differsInType(header.initial))
+    return { text: `${text}. The initial value is ${showJson(header.initial)}, ${TYPE_NOTE}` };
+  return { text: isInitialStated ? text : text + INITIAL_VALUE_NOTE };
 }
