@@ -255,7 +255,7 @@ export interface RestartContext {
  */
 export const restartRemembers: Guard<RestartContext> = {
   'promise-came-back': {
-    formula: 'the recovered promise >= every promised ballot',
+    formula: 'the stored promise >= every promised ballot',
     holds: ({ history, promised }) => promised === undefined || promised >= highestPromise(history),
     numbers: ({ history, promised }, names) =>
       `${promised === undefined ? 'unknown' : names.ballot(promised)} >= ${names.ballot(highestPromise(history))}`,
@@ -263,14 +263,14 @@ export const restartRemembers: Guard<RestartContext> = {
   },
   'vote-came-back': {
     formula:
-      'the recovered vote is the highest vote cast, or a higher ' +
+      'the stored vote is the highest vote cast, or a higher ' +
       'one that was stored but not yet announced',
     holds: ({ history, vote }) =>
       vote === undefined ||
       (vote?.ballot ?? NO_BALLOT) > (highestVote(history)?.ballot ?? NO_BALLOT) ||
       sameVote(vote, highestVote(history)),
     numbers: ({ history, vote }, names) =>
-      `recovered ${vote === undefined ? 'unknown' : showVote(vote, names)}, but the ` +
+      `the acceptor has ${vote === undefined ? 'unknown' : showVote(vote, names)}, but the ` +
       `highest vote was ${showVote(highestVote(history), names)}`,
   },
   'vote-was-stored': {

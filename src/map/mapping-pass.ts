@@ -10,6 +10,7 @@ import type { LogFileName, MappedEvent, RecordResult } from './interpreter.js';
 import { type LogMap, limitationsOf } from './map-file.js';
 import { type Membership, MembershipTracker } from './members.js';
 import type { LogRecord } from './records.js';
+import { RoleTracker } from './roles.js';
 import type { LineRange } from './timeline/copies.js';
 import type { ReadFile, TraceCollector, TraceEntry } from './trace-collector.js';
 
@@ -33,6 +34,7 @@ export interface TraceFacts extends FileOrder {
   /** The nodes that `configure` events list as voters. */
   readonly voters: ReadonlySet<string>;
   readonly membership: Membership | undefined;
+  readonly roles: RoleTracker;
   readonly provenance: MapProvenance;
 }
 
@@ -74,6 +76,7 @@ export class MappingPass {
    */
   private readonly lostEventsWithoutTrace = new Map<string, MappedEvent>();
   private readonly loggedKinds = new Set<string>();
+  private readonly roles = new RoleTracker();
   private readonly membershipTracker: MembershipTracker | undefined;
 
   /** `sink` receives each entry with its trace's key, in the order of the log files. */
@@ -135,7 +138,9 @@ export class MappingPass {
     { events, unreadableReason, unreadablePlace }: Omit<TraceEntry, 'fileIndex' | 'dropCount'>,
   ): void {
     this.events += events.length;
-    for (const { kind, at, slot } of events) {
+    for (const event of events) {
+      const { kind, at, slot } = event;
+      this.roles.add(event);
       this.loggedKinds.add(kind);
       if (slot !== undefined) this.membershipTracker?.observeEvent(kind, at, Number(slot));
     }
@@ -165,6 +170,7 @@ export class MappingPass {
       nodes,
       voters,
       membership,
+      roles: this.roles,
       provenance: {
         map: name,
         ...(this.map.isBuiltIn && { isBuiltIn: true }),

@@ -327,8 +327,8 @@ function createAcceptorPredicate(source: MapFile): (id: string) => boolean {
 
 function nodesAndQuorumsOf(
   source: MapFile,
-  { nodes: loggingNodes, voters, membership }: TraceFacts,
-): object {
+  { nodes: loggingNodes, voters, membership, roles }: TraceFacts,
+): { nodes: object[]; quorums: object; unknownAcceptors: readonly string[] } {
   const { of: _, ...quorums } = { of: '', kind: 'majority', ...source.header.quorums };
   const { initialMembers = [], changes = [] } = membership ?? {};
   const listedMembers = [...initialMembers, ...changes.flatMap(({ members }) => members)];
@@ -344,15 +344,24 @@ function nodesAndQuorumsOf(
     initialAcceptorCount === 0 ||
     initialAcceptorCount === acceptors.length ||
     quorums.kind !== 'majority'
-  )
-    return { nodes, quorums };
+  ) {
+    const unknownAcceptors =
+      source.header.quorums === undefined
+        ? roles.unknownAcceptorsAmong(ids, new Set([...voters, ...listedMembers]))
+        : [];
+    return { nodes, quorums, unknownAcceptors };
+  }
   // The trace header lists the acceptors of all configurations. Acceptors that are not initial
   // members get a voting weight of 0.
   const weights = Object.fromEntries(
     acceptors.map((id) => [id, Number(initialMembers.includes(id))]),
   );
   const majority = Math.floor(initialAcceptorCount / 2) + 1;
-  return { nodes, quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority } };
+  return {
+    nodes,
+    quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority },
+    unknownAcceptors: [],
+  };
 }
 
 function versionOf(source: MapFile): string {
@@ -387,12 +396,14 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     activation,
     configuration,
   } = header;
+  const { nodes, quorums, unknownAcceptors } = nodesAndQuorumsOf(source, facts);
   return {
     format: 'paxos-trace',
     version: versionOf(source),
     ...(key !== '' && { id: key, title: key }),
     profile,
-    ...nodesAndQuorumsOf(source, facts),
+    nodes,
+    quorums,
     ballots:
       ballots === 'integer'
         ? { kind: 'integer' }
@@ -410,7 +421,11 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     ...(configuration !== undefined && { configuration }),
     // This flag makes reports cite the original log line instead of the generated trace line.
     'x-mapped': true,
-    'x-log': { ...provenance, mappedKinds: mappedKindsOf(source) },
+    'x-log': {
+      ...provenance,
+      mappedKinds: mappedKindsOf(source),
+      ...(unknownAcceptors.length > 0 && { unknownAcceptors }),
+    },
   };
 }
 

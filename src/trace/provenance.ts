@@ -22,6 +22,11 @@ export interface MapProvenance {
    */
   readonly hasInferredMembers: boolean;
   /**
+   * The nodes that the header lists as acceptors although they never promise or vote, and the map
+   * declares no `quorums`. They are never all of the acceptors.
+   */
+  readonly unknownAcceptors?: readonly string[];
+  /**
    * True if the log map declares `lossy: true`, meaning that lines may be missing anywhere in the
    * log files.
    */

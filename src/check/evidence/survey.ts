@@ -77,6 +77,8 @@ export class Survey {
   readonly ownAnswers: OwnAnswers;
   /** The number of missing lines, by cause. */
   readonly missingLineCounts: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
+  /** The optional fields that some promise, proposal, vote or decision omits. */
+  readonly omittedFields = new Set<'value' | 'votes'>();
   hasGaps = false;
   eventCount = 0;
   /**
@@ -165,6 +167,7 @@ export class Survey {
     const { ballot, votes = NO_VOTES } = event as ProgressFields;
     this.recordBallot(ballot);
     for (const vote of votes) this.recordBallot(vote.ballot);
+    this.recordOmissions(event);
     if (event.kind === 'promise' && Number(event.floor) > HIGHEST_INITIAL_NUMBER)
       this.hasFloor = true;
     if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
@@ -174,6 +177,15 @@ export class Survey {
   /** True if some node has a snapshot or has trimmed its replicated log. */
   get showsTrimming(): boolean {
     return this.hasFloor || this.kinds.has('trim') || this.kinds.has('snapshot');
+  }
+
+  private recordOmissions(event: TraceEvent): void {
+    if (event.kind === 'promise') {
+      if (event.votes === undefined) this.omittedFields.add('votes');
+      else if (event.votes.some(({ value }) => value === undefined))
+        this.omittedFields.add('value');
+    } else if (PROGRESS_KINDS.has(event.kind) && (event as { value?: unknown }).value === undefined)
+      this.omittedFields.add('value');
   }
 
   private recordBallot(ballot: BallotToken | undefined): void {

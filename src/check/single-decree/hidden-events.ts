@@ -120,11 +120,13 @@ export function withHiddenEvents(
       },
     };
   const contradiction = firstContradiction(compiledTrace, maxSteps);
-  const finding = contradictionFinding(compiledTrace, contradiction, hiddenKinds, maxSteps);
+  const lastFinding = contradictionFinding(compiledTrace, contradiction, hiddenKinds, maxSteps);
+  const finding =
+    refutedDecisionOf(compiledTrace, contradiction, lastFinding, hiddenKinds) ?? lastFinding;
   const resolution =
     visibility &&
     new FindingClassifier(compiledTrace, visibility).classify(
-      finding,
+      lastFinding,
       anyCompleteEvent(compiledTrace),
     );
   if (resolution !== undefined)
@@ -139,7 +141,9 @@ export function withHiddenEvents(
         };
   return {
     ...analysis,
-    findings: [...analysis.findings.filter(({ line }) => line <= finding.line), finding],
+    findings: [...analysis.findings.filter(({ line }) => line <= lastFinding.line), finding].sort(
+      (a, b) => a.line - b.line,
+    ),
     first: finding,
     impact: { finding, outcome: impactResult },
     exercised: { ...analysis.exercised, [finding.rule]: analysis.exercised[finding.rule]! + 1 },
@@ -317,6 +321,42 @@ export function contradictionFinding(
     expected: EXPECTED_BY_RULE[rule]!,
     got: describeEvent(compiledTrace, offendingEvent.event),
     because: contradictingEvents.map(({ line }) => line),
+  };
+}
+
+/**
+ * States that lack the votes for an earlier decision show that it had no quorum, unless one of
+ * their nodes has restarted and so may have lost its vote. Returns the finding for that decision.
+ */
+function refutedDecisionOf(
+  compiledTrace: CompiledTrace,
+  { line: offendingEvent, precedingEvents }: Contradiction,
+  finding: Finding,
+  kinds: readonly string[],
+): Finding | undefined {
+  if (finding.rule !== 'restart-remembers') return undefined;
+  const cited = [
+    ...precedingEvents.filter(({ line }) => finding.because.includes(line)),
+    offendingEvent,
+  ];
+  const decision = cited.filter(({ event }) => KINDS_NEEDING_VOTES.has(event.kind)).at(-1);
+  const followsRestart = ({ event: { at }, line }: TracedEvent): boolean =>
+    [...precedingEvents, offendingEvent].some(
+      (other) => other.event.kind === 'restart' && other.event.at === at && other.line <= line,
+    );
+  const others = cited.filter((entry) => entry !== decision);
+  if (decision === undefined || others.some(followsRestart)) return undefined;
+  const rule = 'decision-has-quorum';
+  return {
+    ...finding,
+    line: decision.line,
+    rule,
+    severity: ruleNamed(rule).severity,
+    at: decision.event.at,
+    blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiledTrace.names),
+    expected: EXPECTED_BY_RULE[rule]!,
+    got: describeEvent(compiledTrace, decision.event),
+    because: others.map(({ line }) => line),
   };
 }
 

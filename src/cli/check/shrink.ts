@@ -110,6 +110,7 @@ async function shrinkFirstViolation(
 ): Promise<{ original: Trace; minimized: MinimizedTrace }> {
   let disjointQuorumRun: string | undefined;
   let unresolvedRun: string | undefined;
+  let mayStrictHelp = false;
   for await (const run of loadRuns(paths, options)) {
     if (hasDisjointQuorums(run.traces[0])) disjointQuorumRun ??= run.name;
     // The minimized trace declares that no events are missing, so it needs a definite violation.
@@ -118,8 +119,12 @@ async function shrinkFirstViolation(
       isRegister(run.header) ? {} : withoutImpactSearch(),
     );
     if (findings.every(({ unresolved }) => unresolved === true)) {
-      if (evidence?.gaps.some(({ kind }) => kind === 'unresolved') === true)
+      const gapKinds = evidence?.gaps.map(({ kind }) => kind) ?? [];
+      const lacksAcceptors = gapKinds.includes('unknown-acceptors');
+      if (lacksAcceptors || gapKinds.includes('unresolved')) {
         unresolvedRun ??= run.name;
+        mayStrictHelp ||= run.trust !== 'strict' && !lacksAcceptors;
+      }
       continue;
     }
     const { trace } = await run.merge();
@@ -142,7 +147,9 @@ async function shrinkFirstViolation(
   if (unresolvedRun !== undefined)
     throw new UsageError(
       `There is nothing to shrink. Missing events could explain every possible violation in ${unresolvedRun}.`,
-      'add --strict if every non-client event was logged',
+      mayStrictHelp
+        ? 'add --strict if every non-client event was logged'
+        : 'run "paxcheck check" on the same files to see what is missing',
     );
   throw new UsageError(
     `There is nothing to shrink. No event in ${describePaths(paths)} violates a rule.`,

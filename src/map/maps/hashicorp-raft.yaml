@@ -6,7 +6,7 @@ about: >
   specula-org/specula-case-studies. All nodes must write to one file.
 blind:
   - A node's state after a restart is not logged, so lost state shows only in the node's later actions.
-header: { profile: whole-log, stamp: entry, order: total, complete: [promise, accept, accepted] }
+header: { profile: whole-log, stamp: entry, quorums: { kind: majority }, order: total, complete: [promise, accept, accepted] }
 partial: [restart] # only the first start is logged
 input: json
 text: event.name

@@ -13,6 +13,7 @@ blind:
   - Restarts and values learned from a checkpoint are not checked.
 header:
   profile: multi
+  quorums: { kind: majority }
   complete: [prepare, promise, accept, accepted]
 ballots: numbers # proposal.node
 prefix: '\((?<group>[0-9]+)\): \w+::'

@@ -91,6 +91,10 @@ function headerLines({ profile, trace, ballots }: DraftRules): string[] {
   const { guess, header } = PROFILE_TEXTS[profile];
   return [
     confirm(trace === undefined ? guess : 'Each key is one single-decree Paxos instance.'),
+    confirm('Is a node that never promises or votes still an acceptor? Add to the header'),
+    comment(
+      `"quorums: { of: '^acceptor' }" to name the acceptors, or "quorums: { kind: majority }" if all are.`,
+    ),
     comment('In "complete", list the event kinds that are always logged.'),
     `header: { ${header}, complete: [] }`,
     ...(trace === undefined ? [] : [`trace: ${quote(trace)}`]),

@@ -22,7 +22,7 @@ import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { describePassedOver } from './passed-over.js';
 import { commonFolder, inputFilesOf } from './places.js';
 import { describeUntestedRecovery } from './recovery.js';
-import { hasFixedLogging } from './remedies.js';
+import { hasFixedLogging, hasTotalOrder, undeclaredKindsOf } from './remedies.js';
 import { findObservedFailure } from './safety-failure.js';
 import { unsearchedReason, unsearchedRemedy } from './unsearched.js';
 
@@ -185,7 +185,12 @@ function newValueRows(result: CheckResult): EvidenceRow[] {
   if (register !== true || verdict !== 'conforms' || (exercised.linearizable ?? 0) > 0) return [];
   const text =
     "the leaders' new values were not checked, so an update may have been lost or applied twice";
-  const remedy = `log the clients' operations in "total" order, and list "propose" under "complete"`;
+  const order = hasTotalOrder(result) ? '' : ' in "total" order';
+  const declaration =
+    undeclaredKindsOf(['propose'], result).length === 0
+      ? ''
+      : ', and list "propose" under "complete"';
+  const remedy = `log the clients' operations${order}${declaration}`;
   return [{ label: 'untested', text, ...(!hasFixedLogging(result) && { remedy }) }];
 }
 

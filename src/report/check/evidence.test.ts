@@ -77,6 +77,7 @@ const ASSUMPTIONS = Object.values({
   'older-snapshot': { kind: 'older-snapshot', node: 'n2', slot: 4 },
   'run-start': { kind: 'run-start' },
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },
+  'unknown-acceptors': { kind: 'unknown-acceptors', nodes: ['p1'] },
   'inferred-members': { kind: 'inferred-members', nodes: ['n2', 'n3'] },
   'excused-start': { kind: 'excused-start', since: '42', lacksPhase1: true },
   'excused-end': {
@@ -102,6 +103,12 @@ const GAPS = Object.values({
   },
   'never-logged': { kind: 'never-logged', eventKinds: ['chosen'] },
   'ambiguous-logs': { kind: 'ambiguous-logs', reasons: ['There may be two holders.'] },
+  'unknown-acceptors': {
+    kind: 'unknown-acceptors',
+    nodes: ['p1'],
+    ifAcceptors: 'conforms',
+    otherwise: 'unsafe',
+  },
   'ambiguous-report': { kind: 'ambiguous-report', at: 'n2' },
   'unlisted-batch': { kind: 'unlisted-batch', slot: 4 },
   'values-not-comparable': { kind: 'values-not-comparable', slot: 4 },

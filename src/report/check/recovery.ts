@@ -23,14 +23,14 @@ export function describeUntestedRecovery(result: CheckResult): UntestedRecovery 
   const { verdict, evidence, notTested } = result;
   if (verdict !== 'conforms' || evidence?.history === true || testsRecovery(result))
     return undefined;
-  const { rule, relatedRules, missing, scenario, logging, logsEnough } =
-    checkWordingOf(result).recovery;
+  const { rule, relatedRules, missing, scenario, logging } = checkWordingOf(result).recovery;
   const rules = [rule, ...relatedRules.filter((related) => notTested.includes(related))];
   const text = `recovery by a new leader was not tested: ${missing} (${rules.join(', ')})`;
-  if (logsEnough(result)) return { rules, text, remedy: scenario };
+  const moreLogging = logging(result);
+  if (moreLogging === undefined) return { rules, text, remedy: scenario };
   return hasFixedLogging(result)
     ? { rules, text }
-    : { rules, text, remedy: `${logging}; ${scenario}` };
+    : { rules, text, remedy: `${moreLogging}; ${scenario}` };
 }
 
 export interface RecoveryStatus {

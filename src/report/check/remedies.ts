@@ -49,6 +49,25 @@ export const changeLogging = (result: CheckResult, remedy: Remedy): Remedy =>
 export const hasTotalOrder = ({ trace: { header } }: CheckResult): boolean =>
   header.order === 'total' && header.linearized !== true;
 
+/** The header of a result no longer lists the complete kinds that never occur. */
+export const undeclaredKindsOf = (
+  kinds: readonly string[],
+  { trace, unlogged }: CheckResult,
+): string[] =>
+  kinds.filter((kind) => !trace.header.complete.includes(kind) && !unlogged.includes(kind));
+
+const FIELD_REMEDIES = {
+  value: '"value" in every proposal, vote and decision',
+  votes: '"votes" in every promise ([] for none, not null)',
+};
+
+export function logOmittedFields({ evidence }: CheckResult): Remedy {
+  const omission = evidence?.assumptions.find((assumption) => assumption.kind === 'omitted-fields');
+  if (omission === undefined) return undefined;
+  const { value, votes } = FIELD_REMEDIES;
+  return `log ${omission.only === undefined ? `${value}, and ${votes}` : FIELD_REMEDIES[omission.only]}`;
+}
+
 const hasBlindSpot = ({ evidence }: CheckResult, kind: BlindSpot['kind']): boolean =>
   evidence?.blindSpots.some((blindSpot) => blindSpot.kind === kind) === true;
 

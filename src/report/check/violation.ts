@@ -134,6 +134,12 @@ function listFacts(
   return facts;
 }
 
+/** `restart-remembers` also judges `state` events, whose node need not have restarted. */
+const ruleSentenceOf = (trace: Trace, { rule, line }: Finding): string =>
+  rule === 'restart-remembers' && eventAt(trace, line)?.kind === 'state'
+    ? "An acceptor's state must keep its promise and its vote."
+    : ruleNamed(rule).sentence;
+
 /** Returns the label of a finding that is not the cause of the verdict. */
 export function findingLabel({ severity, unresolved }: Finding): string {
   if (unresolved === true) return 'Probable cause';
@@ -148,13 +154,13 @@ export function summarizeViolation(
   label = findingLabel(finding),
 ): ViolationSummary {
   const trace = traceOfFinding(result, finding);
-  const { line, rule, at, slot } = finding;
+  const { line, at, slot } = finding;
   return {
     finding,
     label,
     place: formatPlace(trace, line),
     scope: `${at === undefined ? '' : ` at ${at}`}${slotSuffix(slot)}`,
-    ruleSentence: ruleNamed(rule).sentence,
+    ruleSentence: ruleSentenceOf(trace, finding),
     facts: listFacts(result, trace, finding, verbose),
     ...citeEvents(trace, finding, verbose),
   };
