@@ -81,7 +81,56 @@ const A_SKIPPED = `${A_CHOSEN}; n1 skipped 1 a`;
 const A_RETRIED = `${A_CHOSEN}; n1 executed 1 a 1; c1 asks a x; choose 2 x [a]`;
 const A_EXPIRED = `${A_CHOSEN}; n1 executed 1 a 1; c1 returned a 1; choose 2 x [a]; n1 skipped 2 a 9`;
 
+const A_RESENT = 'c1 asks a x; n1 asks a x; c1 asks a x; n2 asks a x';
+const A_REFUSED = 'c1 asks a x; n2 asks a x; n2 failed a';
+const B_SEEN = 'c1 asks b y; choose 2 y [b]; c1 returned b 2';
+const readBy = (...steps: string[]): string => steps.map((step) => `${step} op=q`).join(';');
+
 describe.each(['multi', 'whole-log'] as const)('in %s', (profile) => {
+  describe('a failure that server and client both log [failed-has-no-effect]', () =>
+    testCases(profile, [
+      ['ends one attempt', `${A_RESENT}; n2,c1 failed a; choose 1 x [a]`, 'conforms'],
+      [
+        'is copied only once',
+        `${A_RESENT}; n2,c1 failed a; n1,c1 failed a; choose 1 x [a]`,
+        'failed-has-no-effect',
+      ],
+      [
+        'may reach the client after its retry',
+        `${A_REFUSED}; c1,n1 asks a x; c1 failed a; choose 1 x [a]`,
+        'conforms',
+      ],
+      [
+        'does not excuse the failure of that retry',
+        `${A_REFUSED}; c1 failed a; c1,n1 asks a x; c1 failed a; choose 1 x [a]`,
+        'failed-has-no-effect',
+      ],
+    ]));
+
+  describe('a read that server and client both log [read-is-fresh]', () =>
+    testCases(
+      profile,
+      (
+        [
+          ["counts from the client's first start", ['c2 read', 'n1 read 1'], 'c2', 'conforms'],
+          ["counts from the server's start", ['n1 read', 'n1 read 1'], 'n1', 'conforms'],
+          [
+            'is over once both have answered',
+            ['c2,n1 read', 'n1,c2 read 1'],
+            'c2',
+            'read-is-fresh',
+          ],
+          ['is not copied from the future', [], 'c2', 'read-is-fresh'],
+        ] as const
+      ).map(([title, firstAttempt, retrier, outcome]) => [
+        title,
+        [A_CHOSEN, readBy(...firstAttempt), B_SEEN, readBy(`${retrier} read`, 'c2 read 1')]
+          .filter((steps) => steps !== '')
+          .join(';'),
+        outcome,
+      ]),
+    ));
+
   describe('a success without a slot [reply-is-chosen]', () =>
     testCases(profile, [
       ['before any vote', 'c1 asks a x; c1 returned a; choose 1 x [a]', 'reply-is-chosen'],
