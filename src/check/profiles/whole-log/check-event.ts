@@ -20,6 +20,8 @@ export function checkWholeLogEvent(
       checkerState.lowestBallot,
       checkerState.symbols.rankOf(event.ballot),
     );
+  // A `configure` event reads what the node's previous event has appended.
+  if (event.kind !== 'configure') checkerState.membership.appendedCounts.delete(event.at);
   switch (event.kind) {
     case 'prepare': {
       const { ballots, symbols } = checkerState;

@@ -172,6 +172,8 @@ export class WholeLogChecker {
     const headerImpacts = this.headerImpactsAt(trace.headerLine);
     const findings = [...headerImpacts.map(({ finding }) => finding), ...definite];
     const ruleCoverage = { ...exercisedSoFar };
+    const uncheckedRules: readonly string[] = this.checkerState.membership.uncheckedRules;
+    for (const rule of uncheckedRules) ruleCoverage[rule] ??= 0;
     for (const { rule, missingKinds } of findings)
       if (missingKinds.length > 0) ruleCoverage[rule]! += 1;
     const isAnyRuleExercised = Object.values(ruleCoverage).some(
@@ -239,6 +241,7 @@ export class WholeLogChecker {
       rulesLackingEvents: Object.keys(ruleCoverage).flatMap((rule) => {
         const droppedFinding = dropped.find((finding) => finding.rule === rule);
         if (droppedFinding !== undefined) return { rule, kinds: droppedFinding.missingKinds };
+        if (uncheckedRules.includes(rule)) return { rule, kinds: ['configure'] };
         if (!notTested.includes(rule)) return [];
         const { needs, trigger = '' } = wholeLogAttributesOf(rule);
         return needs !== null && seenKinds.has(trigger) && !seenKinds.has(needs)

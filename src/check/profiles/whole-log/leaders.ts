@@ -86,7 +86,10 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
       1,
     );
   ballotState.statedLength = Math.max(ballotState.statedLength, upto);
-  if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
+  if (upto > length) {
+    ballotState.log = { ...ballotState.log!, length: upto };
+    checkerState.membership.appendedCounts.set(event.at, upto - length);
+  }
   // The leader has written the entries to its own log, but they count as its vote only once it logs
   // an `accepted` or `chosen` event.
   node.sentEntries = { earlierLog: node.sentEntries?.earlierLog ?? node.log, mayBeLost: false };

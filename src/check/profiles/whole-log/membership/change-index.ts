@@ -50,6 +50,10 @@ export class ChangeIndex {
     return change;
   }
 
+  get isEmpty(): boolean {
+    return this.changesBySegment.size === 0;
+  }
+
   /** Returns the changes at a position in all logs. */
   allAt(position: number): readonly LoggedChange[] {
     return this.changesByPosition.get(position) ?? [];
@@ -63,7 +67,7 @@ export class ChangeIndex {
 
   /** Returns the last change among the log's first `upto` entries. */
   lastIn(log: SharedLog, upto = log.length): LoggedChange | undefined {
-    if (this.changesBySegment.size === 0) return undefined;
+    if (this.isEmpty) return undefined;
     const { last: segment, length } = logPrefix(log, upto);
     return this.lastInSegment(segment, length) ?? this.inheritedBy(segment);
   }

@@ -29,13 +29,44 @@ function ballotLedBy(checkerState: WholeLogCheckerState, id: string): BallotStat
   return Math.max(promisedBallot, followedBallot) > ballotState.ballot ? undefined : ballotState;
 }
 
-export function onConfigure(checkerState: WholeLogCheckerState, event: ConfigureEvent): void {
+/**
+ * Under `append`, a leader that switches to other voters right after it has appended entries has put
+ * the change in the last of them. Returns the event with that `from`, if it has none.
+ */
+function withImpliedPosition(
+  checkerState: WholeLogCheckerState,
+  event: ConfigureEvent,
+): ConfigureEvent {
+  const { membership } = checkerState;
+  const followsAppend =
+    membership.activation === 'append' && membership.appendedCounts.has(event.at);
+  if (event.from !== undefined || !followsAppend) return event;
+  const ballotState = ballotLedBy(checkerState, event.at);
+  const voters = membership.votersTable.votersOf(event);
+  if (ballotState === undefined || voters === membership.configurationOf(ballotState).voters)
+    return event;
+  return { ...event, from: ballotState.log!.length };
+}
+
+export function onConfigure(checkerState: WholeLogCheckerState, loggedEvent: ConfigureEvent): void {
+  const { membership } = checkerState;
+  const event = withImpliedPosition(checkerState, loggedEvent);
+  checkConfigure(checkerState, event);
+  // Any entry of a batch may be the change. That matters only for later events.
+  if (event !== loggedEvent && membership.appendedCounts.get(event.at)! > 1)
+    membership.hasUnplacedChange = true;
+  membership.appendedCounts.delete(event.at);
+}
+
+function checkConfigure(checkerState: WholeLogCheckerState, event: ConfigureEvent): void {
   const { membership } = checkerState;
   membership.isUsed = true;
+  membership.hasPendingChange ||= event.pending === true;
   const voters = membership.votersTable.votersOf(event);
   const from = Number(event.from ?? 0);
   if (voters !== undefined) {
     membership.addVoters(voters);
+    if (event.from !== undefined) membership.placedVoters.add(voters);
     checkQuorumRule(checkerState, event, voters);
   }
   if (event.pending === true && membership.activation !== 'append')
@@ -194,6 +225,7 @@ function onConfigurationWithoutEntry(
 ): void {
   const { membership, line, chosen, claimedChosenLog } = checkerState;
   const { log, initialLog } = checkerState.node(event.at);
+  if (log.length === 0 && chosen.log.length === 0) membership.startingVoters.add(voters);
   if (membership.activation === 'append') {
     const lastChange = membership.changes.lastIn(log);
     const adoption = membership.adoptionOf(event.at);
@@ -216,6 +248,9 @@ function onConfigurationWithoutEntry(
     );
     applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
     membership.hasUnplacedChange ||= isUnplaced;
+    const isLeader = ballotLedBy(checkerState, event.at) !== undefined;
+    const isKnown = membership.areInitial(voters) || membership.placedVoters.has(voters);
+    membership.hasUncheckedChange ||= isUnplaced && (isLeader || !isKnown);
   } else {
     const appliedUpto =
       event.from === undefined
@@ -223,8 +258,32 @@ function onConfigurationWithoutEntry(
         : 0;
     membership.hasChangeWithoutEntry ||=
       appliedUpto > initialLog.length && !membership.areUndisputed(voters);
-    membership.adopt(event.at, { voters, from: 0, line, appliedUpto });
+    membership.adopt(event.at, {
+      voters,
+      from: 0,
+      line,
+      appliedUpto: lastEntryUnder(checkerState, voters, appliedUpto),
+    });
     applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
+  }
+}
+
+/**
+ * Under `commit`, returns the last of the first `upto` entries that a node with these voters can have
+ * applied: the one before the chosen changes that replace them.
+ */
+function lastEntryUnder(
+  { membership, chosen }: WholeLogCheckerState,
+  voters: NamedVoters,
+  upto: number,
+): number {
+  if (membership.activation !== 'commit' || upto > chosen.log.length) return upto;
+  for (let last = upto; ;) {
+    const change = membership.changes.lastIn(chosen.log, last);
+    if (change === undefined) return membership.areInitial(voters) ? last : upto;
+    if (change.voters === voters) return last;
+    if (change.voters === undefined) return upto;
+    last = change.from - 1;
   }
 }
 
@@ -284,9 +343,10 @@ export function afterRecovery(checkerState: WholeLogCheckerState, event: TraceEv
  */
 export function isConfigureReady(
   checkerState: WholeLogCheckerState,
-  event: ConfigureEvent,
+  loggedEvent: ConfigureEvent,
 ): boolean {
   const { membership, nodes } = checkerState;
+  const event = withImpliedPosition(checkerState, loggedEvent);
   const { activation, changes } = membership;
   const from = Number(event.from ?? 0);
   const voters = membership.votersTable.votersOf(event);

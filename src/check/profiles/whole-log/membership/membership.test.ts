@@ -70,6 +70,11 @@ function expectViolation(rule: string, activation: Activation, ...steps: Step[])
   expect(result.verdict).not.toBe('conforms');
 }
 
+const untestedRules = (activation: Activation, ...steps: Step[]): string[] =>
+  checkInOrder(headerOf(activation, nodesOf('abcde')), eventsOf([...START, ...steps]))
+    .lacking.filter(({ kinds }) => kinds.includes('configure'))
+    .map(({ rule }) => rule);
+
 describe('a change that is in force once it is appended', () => {
   const addD = change('a', 1, 2, 'abcd');
 
@@ -129,6 +134,50 @@ describe('a change that is in force once it is appended', () => {
     expectViolation('one-change-at-a-time', 'append', earlyAddD, accept('a', 1, 2), earlyAddE);
     expectViolation('commit-before-change', 'append', elect('bc', 2, 1), configure('b', 'bc', 2));
     expectViolation('configurations-intersect', 'append', configure('a', 'abcde', 2));
+  });
+
+  describe('without `from`', () => {
+    const unplaced = (at: string, ballot: number, upto: number, voters: string): Step => [
+      ...accept(at, ballot, upto),
+      ...configure(at, voters),
+    ];
+
+    it("is the entry of the leader's last event", () => {
+      const first = unplaced('a', 1, 2, 'abcd');
+      expectViolation(
+        'commit-before-change',
+        'append',
+        elect('bc', 2, 1),
+        unplaced('b', 2, 2, 'bc'),
+      );
+      expectViolation('one-change-at-a-time', 'append', first, unplaced('a', 1, 3, 'abcde'));
+      expectConforms('append', first, commit('abd', 1, 2), unplaced('a', 1, 3, 'abcde'));
+      expect(untestedRules('append', first, configure('b', 'abcd'))).toEqual([]);
+    });
+
+    it('is no change if it repeats the voters', () => {
+      expectConforms('append', elect('bc', 2, 1), unplaced('b', 2, 2, 'abc'));
+    });
+
+    it('may be any entry of a batch', () => {
+      const toTwo = [change('a', 1, 2, 'ab'), commit('ab', 1, 2)];
+      const steps = [...toTwo, unplaced('a', 1, 4, 'b'), vote('b', 1, 3), elect('b', 2, 3)];
+      const header = headerOf('append', nodesOf('abcde'));
+      expect(checkInOrder(header, eventsOf([...START, ...steps])).findings).toEqual([]);
+      expectViolation(
+        'leader-has-quorum',
+        'append',
+        ...toTwo,
+        unplaced('a', 1, 3, 'b'),
+        elect('b', 2, 2),
+      );
+    });
+
+    it('leaves the rules untested after any other event', () => {
+      expect(
+        untestedRules('append', accept('a', 1, 2), vote('a', 1, 2), configure('a', 'ab')),
+      ).toEqual(['one-change-at-a-time', 'commit-before-change']);
+    });
   });
 
   it('must have the same voters at every node', () => {
@@ -204,6 +253,39 @@ describe('a change that is in force once it is applied', () => {
     expectViolation('activation-is-due', 'commit', pending('a', 1, 2), configure('a', 'ab'));
     expectViolation('one-change-at-a-time', 'commit', pending('a', 1, 2), pending('a', 1, 3));
     expectViolation('configurations-intersect', 'commit', ...first, configure('a', 'ade'));
+  });
+
+  it('leaves the rules untested that need `pending`', () => {
+    expect(untestedRules('commit', ...first, configure('a', 'ab'))).toEqual([]);
+    expect(untestedRules('commit', commit('ab', 1, 2), configure('a', 'ab', 2))).toEqual([
+      'one-change-at-a-time',
+    ]);
+    expect(untestedRules('commit', commit('ab', 1, 2), configure('a', 'ab'))).toContain(
+      'activation-is-due',
+    );
+  });
+
+  it('is not applied by a node that names earlier voters without `from`', () => {
+    const propose = (upto: number, voters: string): Step[] => [
+      accept('a', 1, upto),
+      configure('a', voters, undefined, { pending: true }),
+    ];
+    const steps = [
+      ...propose(2, 'abcd'),
+      commit('ab', 1, 2),
+      configure('a', 'abcd'),
+      ...propose(3, 'abcde'),
+      vote('b', 1, 3),
+    ];
+    const election = elect('bcd', 2, 3);
+    expectViolation(
+      'configuration-is-current',
+      'commit',
+      ...steps,
+      configure('b', 'abc'),
+      election,
+    );
+    expectConforms('commit', ...steps, configure('b', 'abcd'), election);
   });
 
   it('must be applied before an election with the next change in the log', () => {

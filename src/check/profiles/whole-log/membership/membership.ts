@@ -4,6 +4,7 @@
  */
 
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
+import type { WholeLogRuleId } from '../../../../../model/rules/whole-log-rules.js';
 import { type Activation, activePosition } from '../../../../../model/whole-log/membership.js';
 import type { BallotState } from '../ballot-states.js';
 import type { SharedLog } from '../shared-log.js';
@@ -63,10 +64,20 @@ export class Membership {
   hasUnplacedChange = false;
   /** The same under any other activation, where only a snapshot can bring a change unlogged. */
   hasChangeWithoutEntry = false;
+  /** True once, under `append`, a node has switched to voters that no change with a position has. */
+  hasUncheckedChange = false;
+  /** True once a leader has announced a change with `pending`. */
+  hasPendingChange = false;
+  /** For each leader whose latest event is an `accept`, the number of entries that it appended. */
+  readonly appendedCounts = new Map<string, number>();
   /** The nodes that have been voters at some leader, or that a node has named as voters. */
   knownVoters: AcceptorSet = 0;
   /** The nodes that led with the header's voters, although another node had started with others. */
   readonly unconfiguredLeaders = new Set<string>();
+  /** The voters that nodes have named with a position. */
+  readonly placedVoters = new Set<NamedVoters>();
+  /** The voters that nodes have named before any entry was chosen, and before they had one. */
+  readonly startingVoters = new Set<NamedVoters>();
   private hasOtherInitialVoters = false;
   private hasLeaderUnderHeader = false;
   private readonly adoptions = new Map<string, Adoption>();
@@ -100,6 +111,28 @@ export class Membership {
   /** False if `configure` events replaced the header's quorums before any leader used them. */
   get usesHeaderQuorums(): boolean {
     return !this.isUsed || this.hasLeaderUnderHeader;
+  }
+
+  /** The rules on changes that the trace's `configure` events say too little for. */
+  get uncheckedRules(): WholeLogRuleId[] {
+    if (this.activation === 'append')
+      return this.hasUncheckedChange ? ['one-change-at-a-time', 'commit-before-change'] : [];
+    if (this.hasPendingChange) return [];
+    const isStopSign = this.activation === 'stop-sign';
+    if (!this.hasChangeWithoutEntry)
+      return isStopSign || this.changes.isEmpty ? [] : ['one-change-at-a-time'];
+    return isStopSign
+      ? ['activation-is-due', 'stop-sign-is-last']
+      : ['one-change-at-a-time', 'activation-is-due', 'configuration-is-current'];
+  }
+
+  /** Returns true for voters with which the run began. The header may give them by weights. */
+  areInitial(voters: NamedVoters): boolean {
+    const { members, outgoing } = this.initialAdoption.voters;
+    return (
+      this.startingVoters.has(voters) ||
+      (voters.members === members && voters.outgoing === outgoing)
+    );
   }
 
   addVoters({ members, outgoing = 0 }: NamedVoters): void {
