@@ -86,7 +86,7 @@ function withoutImpliedChanges({ trace, valueOf }: CompiledTrace, findings: Find
   );
 }
 
-function statedDecisions(event: TraceEvent): readonly Pick<PromiseVote, 'value'>[] {
+export function statedDecisions(event: TraceEvent): readonly Pick<PromiseVote, 'value'>[] {
   if (event.kind === 'chosen' || event.kind === 'decided' || event.kind === 'applied')
     return [event];
   if (event.kind === 'promise') return (event.votes ?? []).filter(({ chosen }) => chosen);

@@ -30,8 +30,24 @@ export type QuorumMix = Pick<Quorums, 'phase1' | 'phase2'>;
 export interface ConfigurationConflict {
   readonly finding: Finding;
   readonly quorumMixes: () => readonly QuorumMix[];
-  /** The configuration's first slot, if the only fault is that it was adopted late. */
-  readonly lateFrom?: number;
+  /** Set if the only fault is that the node adopted the epoch late, or never. */
+  readonly lateAdoption?: LateAdoption;
+}
+
+interface LateAdoption {
+  readonly epoch: { readonly from: number; readonly isRestated: boolean };
+  /** False if the finding is at a proposal, before which the node has not logged the epoch. */
+  readonly isLogged: boolean;
+}
+
+/** Returns true if the node can be taken to have adopted the epoch before a late trace starts. */
+export function isAdoptedBeforeStart(
+  { finding: { at = '' }, lateAdoption }: ConfigurationConflict,
+  spots: BlindSpots,
+): boolean {
+  if (lateAdoption === undefined || spots.startOf(at).kind !== 'cut') return false;
+  const { epoch, isLogged } = lateAdoption;
+  return epoch.isRestated || (!isLogged && epoch.from <= spots.lastEarlySlotOf([at]) + 1);
 }
 
 /**
@@ -39,12 +55,12 @@ export interface ConfigurationConflict {
  * a configuration whose first slot is not far beyond the trace's start.
  */
 export function resolveLateAdoption(
-  { finding: { at = '' }, lateFrom }: ConfigurationConflict,
+  { finding: { at = '' }, lateAdoption }: ConfigurationConflict,
   spots: BlindSpots,
 ): Resolution | undefined {
-  if (lateFrom === undefined) return undefined;
+  if (lateAdoption === undefined) return undefined;
   const isExplained = (view: BlindSpots): boolean =>
-    view.startOf(at).kind !== 'whole' && view.mayHaveBeenInProgress(lateFrom, at);
+    view.startOf(at).kind !== 'whole' && view.mayHaveBeenInProgress(lateAdoption.epoch.from, at);
   if (isExplained(spots))
     return { needs: ['configure'], blindSpots: [spots.describeOpenStart(at)] };
   spots.testRunStartAssumption(at, isExplained);

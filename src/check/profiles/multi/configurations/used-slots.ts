@@ -25,8 +25,12 @@ export class SlotUsage {
   }
 
   recordProposal(slot: number, node: string, line: number): void {
-    if (this.tracksProposals && slot > (this.proposals.get(node)?.slot ?? -1))
-      this.proposals.set(node, { slot, line });
+    if (slot > (this.proposals.get(node)?.slot ?? -1)) this.proposals.set(node, { slot, line });
+  }
+
+  /** Each node's proposal in the highest slot. */
+  get highestProposals(): ReadonlyMap<string, SlotUse> {
+    return this.proposals;
   }
 
   /** Records that an event refers to a slot. Only the highest slot is remembered. */
@@ -43,10 +47,5 @@ export class SlotUsage {
 
   get highestUse(): SlotUse | undefined {
     return this.highestSlot < 0 ? undefined : { slot: this.highestSlot, line: this.line };
-  }
-
-  /** Returns the node's proposal in the highest slot. */
-  highestProposalBy(node: string): SlotUse | undefined {
-    return this.proposals.get(node);
   }
 }

@@ -10,6 +10,7 @@ import type { Finding } from '../../../rules/finding.js';
 import { type DecisionOptions, analyzeDecision } from '../../../single-decree/decision.js';
 import { type Analysis, hasCounterexample } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
+import { withoutFindingsOnQuorums } from '../configurations/unknown-quorums.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 
 export interface SlotAnalysis extends Analysis {
@@ -34,12 +35,13 @@ export function analyzeSlots(
   searchedSlots: ReadonlySet<number>,
   visibility: Visibility,
   options: DecisionOptions & { readonly explorations: ImpactSearchBudget },
+  hasUnknownQuorums: (slot: number) => boolean,
 ): SlotAnalyses {
   let explanation: Explanation | undefined;
   let isUnsafe = false;
   const analyses = slots.map(({ slot, trace, implicitPromiseLines, unexplained }) => {
     const { outcome = 'found', steps = 0, hidden = [] } = explanation ?? {};
-    const analysis = analyzeDecision(trace, {
+    const reading = analyzeDecision(trace, {
       ...options,
       visibility: { ...visibility, slot },
       shouldSearchHiddenEvents: searchedSlots.has(slot) && outcome === 'found' && !isUnsafe,
@@ -48,6 +50,9 @@ export function analyzeSlots(
         : (options.maxSteps ?? limitOf(options.limits, 'unlogged-steps')) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
+    const analysis = hasUnknownQuorums(slot)
+      ? withoutFindingsOnQuorums(reading, slot, visibility.spots)
+      : reading;
     // One counterexample makes the verdict `unsafe`, so skip both searches in the remaining slots.
     isUnsafe ||= hasCounterexample(analysis);
     if (isUnsafe) options.explorations.left = 0;
