@@ -100,6 +100,12 @@ describe('a trace that starts after a change', () => {
     expect(rulesOf(check(LATE, old, ...steps))).toEqual(['decision-has-quorum']);
   });
 
+  it('may have been cut in its first slot, if a change leads to the quorums of its header', () => {
+    const steps = [choose(1), choose(2, 'n1,n2'), adopt('n1', 1, 3, 'n1,n2,n3,n4'), choose(3)];
+    expect(check({}, ...steps)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+    expect(rulesOf(check({ since: 0 }, ...steps))).toEqual(['decision-has-quorum']);
+  });
+
   it('may adopt the quorums of its header late', () => {
     const lateAdoption = (members: string): string[] =>
       rulesOf(check(LATE, choose(30), adopt('n4', 1, 30, members)));

@@ -156,7 +156,7 @@ describe('a change that is in force once it is appended', () => {
     });
 
     it('is no change if it repeats the voters', () => {
-      expectConforms('append', elect('bc', 2, 1), unplaced('b', 2, 2, 'abc'));
+      expectConforms('append', unplaced('a', 1, 2, 'abc'), unplaced('a', 1, 3, 'abcd'));
     });
 
     it('may be any entry of a batch', () => {
