@@ -10,8 +10,8 @@ import type { Finding } from '../../../rules/finding.js';
 import { type DecisionOptions, analyzeDecision } from '../../../single-decree/decision.js';
 import { type Analysis, hasCounterexample } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
-import { withoutFindingsOnQuorums } from '../configurations/unknown-quorums.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
+import { withoutFindingsOnQuorums } from './unknown-quorums.js';
 
 export interface SlotAnalysis extends Analysis {
   readonly slot: number;

@@ -5,7 +5,7 @@ import { type Finding, isSafetyFinding } from '../../../rules/finding.js';
 import { statedDecisions } from '../../../single-decree/reading.js';
 import { keyOfValue } from '../../../symbols/streaming-symbols.js';
 import type { Analysis, UnresolvedFinding } from '../../../types/analysis.js';
-import { QUORUM_RULES } from '../stream/quorum-causes.js';
+import { QUORUM_RULES } from './quorum-causes.js';
 
 /** These rules compare values, but only if the promises or votes for them form a quorum. */
 const ADOPTION_RULE = 'accept-takes-highest-vote';
