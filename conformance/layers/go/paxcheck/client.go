@@ -20,6 +20,8 @@ type client struct {
 	handler    uint64  // its goroutine
 	hasShown   bool    // whether the user has been told where that waits
 
+	callers map[uint64]bool // the goroutines that are in OnRequest, or in an operation of a store
+
 	// If OnRequest returns at once, the node may still be working. While its timers keep it busy,
 	// it has until then to decide, and twice as long after each request in vain.
 	deadline  time.Time
@@ -40,6 +42,10 @@ func (c *client) submit(request Request) {
 	}
 }
 
+func (c *client) bePatient(doublings int) {
+	c.deadline = time.Now().Add(firstPatience << min(doublings, maxDoublings))
+}
+
 // isPatient needs no timer of its own, which would make a node that has given up look busy.
 func (c *client) isPatient() bool {
 	next := time.Duration(runtime.NextTimer())
@@ -56,11 +62,13 @@ func (c *client) passOnRequest() bool {
 	}
 	value, step := *c.waiting, process.clock.steps
 	c.waiting, c.isHandling = nil, true
-	c.deadline = time.Now().Add(firstPatience << c.doublings)
-	c.doublings = min(c.doublings+1, maxDoublings)
+	c.bePatient(c.doublings)
+	c.doublings++
 	go func() {
 		c.handler, c.hasShown = runtime.GoroutineID(), false
+		c.callers[c.handler] = true
 		process.program.OnRequest(process, value)
+		delete(c.callers, c.handler)
 		c.isHandling = false
 		if process.clock.steps != step {
 			c.noteDecision()
@@ -69,10 +77,10 @@ func (c *client) passOnRequest() bool {
 	return true
 }
 
-// isCalling reports whether this goroutine is OnRequest's, or dials for it as those of net/http do.
+// isCalling reports whether this goroutine is a caller, or dials for one as those of net/http do.
 func (c *client) isCalling() bool {
 	parent, creator := runtime.Origin()
-	return runtime.GoroutineID() == c.handler || parent == c.handler && strings.HasPrefix(creator, "net/")
+	return c.callers[runtime.GoroutineID()] || c.callers[parent] && strings.HasPrefix(creator, "net/")
 }
 
 // noteDecision ends the wait for the latest request.

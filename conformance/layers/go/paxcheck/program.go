@@ -20,7 +20,8 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// Program says how to use a program. It needs OnRequest, and a handler that calls Decided.
+// Program says how to use a program. It needs OnRequest and a handler that calls Decided, or else
+// Put and Get.
 type Program struct {
 	Options
 
@@ -41,6 +42,12 @@ type Program struct {
 
 	// OnRequest asks the node to propose a value, and may wait. A node gets one request at a time.
 	OnRequest func(node *Process, value string)
+
+	// Put, Get and the optional CompareAndSet test a store by its answers. They use one key, may wait,
+	// and overlap. "" stands for no value. After an error other than ErrFailed, a write may still happen.
+	Put           func(node *Process, value string) error
+	Get           func(node *Process) (string, error)
+	CompareAndSet func(node *Process, expected, value string) (isSet bool, err error)
 
 	// OnPrint sees each line of standard output and standard error.
 	OnPrint func(node *Process, line string)
@@ -94,11 +101,16 @@ func refuseAdapter(advice string) {
 
 // ServeProgram answers paxcheck's commands, and then exits.
 func ServeProgram(program Program) {
-	if program.OnRequest == nil {
-		refuseAdapter("The adapter's Program has no OnRequest. Set it to a function that makes the node propose a value.")
+	isStore := program.Put != nil
+	if isStore != (program.Get != nil) || isStore == (program.OnRequest != nil) {
+		refuseAdapter("The adapter's Program needs either OnRequest, which makes the node propose a value, or both Put and Get.")
 	}
 	options := program.Options
 	options.startsAfresh = true
+	if isStore {
+		options.Profiles, options.Complete = []string{"register"}, []string{"returned"}
+		options.lacksCompareAndSet = program.CompareAndSet == nil
+	}
 	if options.Complete == nil {
 		options.Complete = []string{"decided"}
 	}
@@ -112,6 +124,9 @@ func ServeProgram(program Program) {
 		process = newProcess(host, program)
 		host.layer = process
 		go process.run()
+		if isStore {
+			return Node{OnMessage: process.network.receive, OnRequest: process.client.operate}
+		}
 		return Node{OnMessage: process.network.receive, OnRequest: process.client.submit}
 	})
 }
@@ -124,6 +139,7 @@ func newProcess(host *Host, program Program) *Process {
 		Report:    host.Report,
 		host:      host,
 		program:   program,
+		client:    client{callers: map[uint64]bool{}},
 		decisions: map[int]string{},
 	}
 	var inherited legacy

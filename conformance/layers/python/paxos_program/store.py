@@ -1,0 +1,75 @@
+"""Performs the operations of a store's clients, which overlap."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from paxos_host import HostLimit, Json, Request, Unsupported
+
+from . import console
+from .request_queue import end_of_patience, rests_until
+from .scheduler import scheduler
+
+if TYPE_CHECKING:
+    from .node import Node
+
+# A node with so many unanswered operations gets another only once the client's
+# patience ends.
+_MAX_OPERATIONS = 4
+
+
+class Failed(Exception):
+    """Raise it if an operation of a store cannot take effect."""
+
+
+@dataclass
+class Store:
+    put: Callable[[Node, str], object]
+    get: Callable[[Node], object]
+    compare_and_set: Callable[[Node, str | None, str], bool] | None
+    _open_count: int = 0
+    _deadline_ms: float = 0
+
+    def admit(self, request: Request, is_up: bool) -> bool:
+        """Refuses an operation for which the node is not ready."""
+        if request.does == "compare-and-set" and self.compare_and_set is None:
+            raise Unsupported
+        excess = self._open_count - _MAX_OPERATIONS
+        if not is_up or (excess >= 0 and not rests_until(self._deadline_ms)):
+            scheduler.host.report.event("failed", {"op": request.op})
+            return False
+        self._open_count += 1
+        self._deadline_ms = end_of_patience(max(excess + 1, 0))
+        return True
+
+    def operate(self, node: Node, request: Request) -> None:
+        try:
+            kind, result = "returned", self._perform(node, request)
+        except Exception as error:
+            scheduler.stop_if_refused(error)
+            if isinstance(error, (AssertionError, HostLimit)):
+                raise
+            has_failed = request.does == "read" or isinstance(error, Failed)
+            kind, result = "failed" if has_failed else "unknown", {}
+            console.notify(f"a {request.does} has ended with: {error!r}")
+        finally:
+            self._open_count -= 1
+        node.report.event(kind, {"op": request.op, **result})
+
+    def _perform(self, node: Node, request: Request) -> Json:
+        if request.does == "write":
+            self.put(node, request.value)
+            return {}
+        if request.does == "compare-and-set" and self.compare_and_set:
+            applied = self.compare_and_set(node, request.expected, request.value)
+            if not isinstance(applied, bool):
+                scheduler.fail(
+                    TypeError(f"compare_and_set returned {applied!r}, no bool")
+                )
+            return {"applied": applied}
+        value = self.get(node)
+        if isinstance(value, (bytes, bytearray)):
+            value = value.decode(errors="backslashreplace")
+        return {"value": None if value == "" else value}
