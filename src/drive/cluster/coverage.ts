@@ -19,6 +19,7 @@ import {
   requiredKindsOf,
 } from './required-kinds.js';
 import { scheduleOfRun, stepsOf } from './steps.js';
+import { isStore, missingOperations } from './store.js';
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -60,6 +61,7 @@ export interface ClusterCoverage {
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
   /** A register's operations, without the compare-and-sets that were unlikely to match. */
   readonly operationsByKind?: OperationCounts;
+  readonly isStore?: true;
   /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
   readonly hasReplyWithSlot?: true;
   /** Set if steady load in an outage had to end early (liveness/steady-load.ts). */
@@ -370,6 +372,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
     ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
     ...(profile.hasMutableValue && { operationsByKind: cluster.operations.count() }),
+    ...(isStore(cluster.hosts.hello) && { isStore: true }),
     ...requiredKindsOf(cluster),
     ...commandCoverageOf(cluster),
     ...wholeLogCoverageOf(cluster),
@@ -486,6 +489,6 @@ export function missingEvidence(reached: ClusterCoverage, wasCutShort: boolean):
       `${plural(simulatedRuns, 'simulated run')} completed enough client requests, and a pass needs ${required}`
     );
   return evidenceRuns > 0
-    ? describeUnreportedKinds(reached.requiredKinds)
+    ? (missingOperations(reached) ?? describeUnreportedKinds(reached.requiredKinds))
     : `too little happened: none of ${plural(runs, 'run')} completed enough client requests`;
 }

@@ -8,6 +8,7 @@ import type { ClusterCoverage } from './coverage.js';
 import type { ClusterHarness } from './harness.js';
 import { type JudgedHello, isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
+import { STORE_ADVICE, isStore } from './store.js';
 
 /** A reason why a search without findings cannot pass. */
 interface EventGap {
@@ -18,7 +19,8 @@ interface EventGap {
 /** A node may ignore an operation, so a few unanswered ones say nothing about its adapter. */
 const MAX_WITHOUT_ANSWER = 200;
 
-function listUnansweredKinds({ operations, operationsByKind }: ClusterCoverage): EventGap[] {
+function listUnansweredKinds(reached: ClusterCoverage): EventGap[] {
+  const { operations, operationsByKind } = reached;
   // Nodes that report no answer at all are judged by their decisions.
   if (operations === null || operationsByKind === undefined) return [];
   const { taken, completed } = operationsByKind;
@@ -26,9 +28,10 @@ function listUnansweredKinds({ operations, operationsByKind }: ClusterCoverage):
     .filter(([kind, total]) => total > MAX_WITHOUT_ANSWER && !(kind in completed))
     .map(([kind, total]) => ({
       reason: `the nodes took ${count(total)} ${kind === 'compare-and-set' ? 'matching ' : ''}${kind}s, but completed none`,
-      remedy:
-        `Check that a ${kind} can complete, and report its answer as {"kind":"returned","op":...}. ` +
-        'If the nodes lack this operation, answer it with "skip".',
+      remedy: reached.isStore
+        ? STORE_ADVICE
+        : `Check that a ${kind} can complete, and report its answer as {"kind":"returned","op":...}. ` +
+          'If the nodes lack this operation, answer it with "skip".',
     }));
 }
 
@@ -92,6 +95,7 @@ const PROGRAM_GUIDE = 'docs/guides/programs.md';
 export function adviseDecisionEvents({ hosts, statistics }: ClusterHarness): string {
   const hello: JudgedHello = hosts.hello;
   const { adoptsWholeLog, hasSlots, hasMutableValue, completionKinds } = driveProfileOf(hello);
+  if (isStore(hello)) return STORE_ADVICE;
   if (hello.caps?.sockets === true)
     return (
       'Check that the adapter hands each request to the program, that it maps every address to ' +

@@ -3,6 +3,7 @@
 import { increment } from '../../base/counts.js';
 import type { PassedOver } from '../../check/evidence/types.js';
 import { exceptionsIn } from '../../check/precheck/precheck.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { DrivenCluster } from './cluster.js';
 import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from './coverage.js';
 import type { PhaseEnding } from './liveness/ending.js';
@@ -22,6 +23,8 @@ const ZERO_COUNTS = {
   livenessPhaseCount: 0,
   /** The runs that were judged by their outcomes alone, and had some. */
   outcomeRunCount: 0,
+  /** The runs in which a read found a register unwritten. */
+  emptyReadCount: 0,
 };
 
 type CountName = keyof typeof ZERO_COUNTS;
@@ -61,6 +64,9 @@ export const createStatistics = (): RunStatistics => ({
 /** `unknown` claims nothing, so nothing is left to judge. */
 const CLIENT_KINDS = ['propose', 'returned', 'failed', 'read'];
 
+const isEmptyRead = (event: TraceEvent): boolean =>
+  event.kind === 'returned' && event.value === null;
+
 export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   const summary = cluster.recorder.summary();
   const { exercised, tested, lost } = summary;
@@ -78,6 +84,8 @@ export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   if (cluster.hosts.hello.outcomesOnly && showsOutcome(cluster.recorder.events))
     total.outcomeRunCount++;
   if (!cluster.recorder.hasOwnGap) total.lostLineCount += lost;
+  if (cluster.profile.hasMutableValue && cluster.recorder.events.some(isEmptyRead))
+    total.emptyReadCount++;
   total.doubtfulSkip ??= cluster.doubtfulSkip;
   total.crashCount += cluster.crashCount;
   total.stepCount += cluster.performedActions.length;

@@ -94,7 +94,7 @@ function describeOperation({
   if (does === 'read') return 'read';
   return does === 'compare-and-set'
     ? `compare-and-set ${formatValue(value)} in place of ${formatValue(expected ?? null)}`
-    : `propose ${formatValue(value)}`;
+    : `${does ?? 'propose'} ${formatValue(value)}`;
 }
 
 /** Lists a configuration's voters, as in `n1, n2 jointly with n1, n3`. */

@@ -1,7 +1,10 @@
 /** The ways in which a liveness phase can end. */
 
-/** Why a correct cluster may stall too: the load's backlog, or members that may be out of date. */
-export type Excuse = 'load' | 'members';
+/**
+ * Why a correct cluster may stall too: the load's backlog, members that may be out of date, or faults
+ * that may have kept its nodes from joining.
+ */
+export type Excuse = 'load' | 'members' | 'start';
 
 /** Why a phase that has run shows neither a recovery nor a failure. */
 export type UnjudgedReason = Excuse | 'size';

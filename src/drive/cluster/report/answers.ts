@@ -4,6 +4,7 @@ import { plural } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { describeOutage } from '../liveness/properties.js';
 import { ASSERTION } from '../node-failure.js';
+import { describeCompleted } from '../store.js';
 import { describeScheduleFailure } from './failure-text.js';
 import type { ClusterFinding } from './finding.js';
 import type { ProgramFacts } from './program-facts.js';
@@ -11,6 +12,9 @@ import type { ClusterReport } from './report.js';
 import { comparesOnlyDecisions } from './rules.js';
 
 const MAX_LISTED = 3;
+
+const NO_SEARCH = 'not tested, because the test ended before its search';
+const TOO_LITTLE = ', which is too little evidence for an answer';
 
 const shownRunOf = (finding: ClusterFinding): ClusterFinding => finding.shortRun ?? finding;
 
@@ -26,6 +30,18 @@ function describeFaults({ reached: { faults } }: ClusterReport): string {
   return `${joinWithAnd(kinds.filter((kind) => typeof kind === 'string'))} messages`;
 }
 
+function answerForStore(report: ClusterReport): string {
+  const { reached, replay, tested, shortfall } = report;
+  if (!tested) return 'not tested, because no operation completed';
+  if (replay !== undefined) return 'one order explains the answers in this schedule';
+  if (reached.simulatedRuns === 0) return NO_SEARCH;
+  return (
+    `one order explains the answers in each of ${plural(reached.simulatedRuns, 'run')} with ${describeFaults(report)}; ` +
+    `one key was tested, and ${joinWithAnd(describeCompleted(reached))} completed` +
+    (shortfall === undefined ? '' : TOO_LITTLE)
+  );
+}
+
 function answerSafety(report: ClusterReport): string {
   const { findings, reached, replay, rules, tested } = report;
   const violation = findings.find(violatesRule);
@@ -35,12 +51,12 @@ function answerSafety(report: ClusterReport): string {
       describeScheduleFailure(shownRunOf(violation))
     );
   if (replay?.mismatch !== undefined) return 'not tested, because the schedule does not fit';
+  if (reached.isStore) return answerForStore(report);
   if (!tested) return 'not tested, because no node reported a decision';
   const limit = comparesOnlyDecisions(rules) ? '; only decisions were compared' : '';
   if (replay !== undefined) return `the nodes agreed in this schedule${limit}`;
-  if (reached.simulatedRuns === 0) return 'not tested, because the test ended before its search';
-  const doubt =
-    report.shortfall === undefined ? '' : ', which is too little evidence for an answer';
+  if (reached.simulatedRuns === 0) return NO_SEARCH;
+  const doubt = report.shortfall === undefined ? '' : TOO_LITTLE;
   return `the nodes agreed in ${plural(reached.simulatedRuns, 'run')} with ${describeFaults(report)}${doubt}${limit}`;
 }
 

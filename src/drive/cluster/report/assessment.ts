@@ -16,6 +16,7 @@ import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeUnreportedKinds } from '../required-kinds.js';
 import { missingRuns } from '../search/budget.js';
 import type { ReportedFailure } from '../search/failures.js';
+import { STORE_ADVICE, isStore } from '../store.js';
 import { type ClusterFinding, buildFinding, worstFirst } from './finding.js';
 import { type Gap, MORE_TIME_ADVICE, TOO_EARLY, listGaps } from './gaps.js';
 import type { ClusterSuiteResults } from './suite-results.js';
@@ -112,8 +113,10 @@ export function describeShortfall(
 }
 
 export const adviseMoreRuns = ({ hosts }: ClusterHarness): string =>
-  'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
-  `${new Terms(hosts.hello).noun} passes them to the node, sets its timers and reports its decisions.`;
+  isStore(hosts.hello)
+    ? STORE_ADVICE
+    : 'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
+      `${new Terms(hosts.hello).noun} passes them to the node, sets its timers and reports its decisions.`;
 
 function coverageOfReplay(
   { statistics }: ClusterHarness,
@@ -130,7 +133,9 @@ function coverageOfReplay(
 }
 
 export const describeNoDecision = ({ hosts }: ClusterHarness): string =>
-  `no node reported ${hosts.hello.outcomesOnly ? 'an outcome' : 'a decision'}`;
+  isStore(hosts.hello)
+    ? 'no operation completed'
+    : `no node reported ${hosts.hello.outcomesOnly ? 'an outcome' : 'a decision'}`;
 
 export const mayPass = (verdict: Verdict): boolean =>
   verdict === 'conforms' || verdict === 'deviates';

@@ -1,6 +1,6 @@
 /** What limits a pass enough to stand in its headline. */
 
-import { count } from '../../../base/base.js';
+import { count, plural } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { Terms } from '../../terms.js';
 import type { ClusterHarness } from '../harness.js';
@@ -14,11 +14,28 @@ interface Caveat {
 export function listCaveats({
   traits,
   hosts,
-  statistics: { encodedEntryCount },
+  reached,
+  statistics: { encodedEntryCount, emptyReadCount },
 }: ClusterHarness): Caveat[] {
-  const { hidesValues, witnesses, variesWithSettings } = traits;
+  const { hidesValues, witnesses, variesWithSettings, joining } = traits;
   const terms = new Terms(hosts.hello);
   const caveats: Caveat[] = [];
+  const unformedRuns = reached.unjudgedChecks?.start ?? 0;
+  if (joining?.fatalError !== undefined || unformedRuns > 0)
+    caveats.push({
+      headline: 'the program needs a calm start',
+      advice:
+        'After faults while the nodes join each other, ' +
+        (joining?.fatalError === undefined
+          ? `the cluster did not recover in ${plural(unformedRuns, 'check')}`
+          : `one may die of "${joining.fatalError}"`) +
+        '. Such runs were judged only for safety. To do without a calm start, let a node ask each peer until it has joined.',
+    });
+  if (reached.isStore && reached.simulatedRuns > 1 && emptyReadCount === 0)
+    caveats.push({
+      headline: 'no read found the key missing, so a lost write may go unseen',
+      advice: 'Let get return no value for a missing key, instead of an error.',
+    });
   if (hidesValues)
     caveats.push({
       headline: "values were not compared with the clients'",

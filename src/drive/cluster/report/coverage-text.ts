@@ -58,9 +58,10 @@ function describeLivenessChecks({ bounds, reached }: CoveredReport): string {
 }
 
 function describeUnjudgedChecks({ unjudgedChecks = {} }: ClusterCoverage): string {
-  const { load = 0, members = 0, size = 0 } = unjudgedChecks;
+  const { load = 0, members = 0, start = 0, size = 0 } = unjudgedChecks;
+  const excused = load + members + start;
   return (
-    (load + members > 0 ? `; ${plural(load + members, 'stall')} excused` : '') +
+    (excused > 0 ? `; ${plural(excused, 'stall')} excused` : '') +
     (size > 0 ? `; ${count(size)} ended at the size limit` : '')
   );
 }
@@ -95,7 +96,7 @@ export function coverageLines(report: CoveredReport, isBrief = false): string[] 
     ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
     ...(reached.commands === undefined ? [] : [describeCommands(reached.commands)]),
     ...Object.entries(reached.settings ?? {}).map(describeSetting),
-    ...(unreported.length === 0 || outcomesOnly
+    ...(unreported.length === 0 || outcomesOnly || reached.isStore
       ? []
       : [`not reported by the nodes: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +

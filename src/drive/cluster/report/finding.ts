@@ -33,6 +33,7 @@ import { type ReportedFailure, findingFor } from '../search/failures.js';
 import { findHarm } from '../search/harm.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import { type RunSteps, stepsOf } from '../steps.js';
+import { isStore } from '../store.js';
 import { withAdapterSlips } from './adapter-slips.js';
 import { describeLag } from './lag.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
@@ -220,7 +221,8 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       sentence: operation
         ? 'Once all faults have ended, some node must complete each kind of operation.'
         : sentenceOf('stuck'),
-      expected: operation ? `a completed ${operation}` : 'a decision',
+      expected:
+        operation || isStore(hosts.hello) ? `a completed ${operation ?? 'request'}` : 'a decision',
       got: `no ${operation ?? 'request'} completed in ${steps} steps: ${reason}`,
       ...(laggard && describeLag(laggard, performedActions.slice(-steps))),
     };

@@ -13,6 +13,7 @@ import {
 import type { ClusterHarness } from '../harness.js';
 import { adviseHostUpdate, adviseOnCopiedLayer } from '../host-version.js';
 import { ASSERTION } from '../node-failure.js';
+import { isStore } from '../store.js';
 import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
@@ -141,9 +142,10 @@ function suggestNextSteps(
     return [
       stuckNode.isUnderLoad
         ? LOAD_ADVICE
-        : stuckNode.property.advice(isIdle && actions.length === 1, new Terms(hello)),
+        : !isStore(hello) &&
+          stuckNode.property.advice(isIdle && actions.length === 1, new Terms(hello)),
       down.some((node) => !harness.layout.votes(node)) && ROLE_OUTAGE_ADVICE,
-      !isIdle && hello.caps?.sockets === true && DUEL_ADVICE,
+      !isIdle && hello.caps?.sockets === true && !isStore(hello) && DUEL_ADVICE,
       !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
       ...adviseRealTimers(hello),
     ].filter((advice) => advice !== false);
@@ -162,7 +164,9 @@ function suggestNextSteps(
       'Also search without --replay, because a changed node can have the same bug on another schedule.',
     ];
   return [
-    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree || harness.reached.settings
+    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree ||
+    harness.reached.settings ||
+    isStore(hello)
       ? []
       : [
           'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
@@ -176,5 +180,5 @@ function suggestNextSteps(
 /** Returns true if the nodes may omit proposals or votes, so that a bug may show only in decisions. */
 function hasIncompletePhase2Log({ hosts }: ClusterHarness): boolean {
   const { complete = [] } = hosts.hello;
-  return !complete.includes('accept') || !complete.includes('accepted');
+  return !isStore(hosts.hello) && !(complete.includes('accept') && complete.includes('accepted'));
 }

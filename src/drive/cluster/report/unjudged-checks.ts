@@ -6,6 +6,7 @@ import type { Excuse, PhaseEnding, UnjudgedReason } from '../liveness/ending.js'
 const UNTESTED: Readonly<Record<UnjudgedReason, string>> = {
   load: 'recovery from some stalls under load (a correct cluster may be as slow with that backlog)',
   members: 'recovery from some stalls (too few members were known to be up to date)',
+  start: 'recovery from faults while the nodes join each other',
   size: 'liveness in some runs (they grew too large before the cluster had recovered)',
 };
 
@@ -28,6 +29,10 @@ export const EXCUSED_REPLAY: Readonly<Record<Excuse, { reason: string; advice: s
     advice:
       'Search without --replay, which tries outages that every correct cluster must survive, ' +
       'and replace this schedule with --save if that fails.',
+  },
+  start: {
+    reason: 'the cluster stalls, but only after faults that may have kept its nodes from joining',
+    advice: 'Search without --replay, which gives most runs a calm start.',
   },
 };
 

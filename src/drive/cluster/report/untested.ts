@@ -11,6 +11,7 @@ import { listUntestedByHost } from '../host-version.js';
 import { delegateTo } from '../hosts.js';
 import { LIVENESS_PROPERTIES } from '../liveness/properties.js';
 import { listUntestedParts } from '../simulation/parts/parts.js';
+import { isStore } from '../store.js';
 import { countOutages, wasCutShort } from './assessment.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 import { listUnjudgedChecks } from './unjudged-checks.js';
@@ -33,7 +34,9 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
     FIXED_LIMITS.otherSchedules,
     harness.canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
     ...(hello.caps?.sockets === true
-      ? ['races between threads, concurrent requests at one node, and missing syncs']
+      ? [
+          `races between threads, ${isStore(hello) ? 'other keys' : 'concurrent requests at one node'}, and missing syncs`,
+        ]
       : []),
     ...listUntestedParts(
       { ...delegateTo(harness.hosts), canCrash: harness.canCrash },
@@ -41,7 +44,7 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
       replayed === undefined,
     ),
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
-    ...(incompleteKinds.length > 0 && !hello.outcomesOnly
+    ...(incompleteKinds.length > 0 && !hello.outcomesOnly && !isStore(hello)
       ? [
           `rules that need every ${incompleteKinds.join(', ')} event (these kinds ` +
             `are not listed under "complete" in ${terms.place})`,

@@ -1,0 +1,38 @@
+/**
+ * A *calm start* has no fault and no request, so that a program's nodes can join each other as they
+ * would for real. It belongs to a run's setup, so no schedule lists its steps, and none can shrink it.
+ */
+
+import type { DrivenCluster, InFlightMessage } from './cluster.js';
+
+/** Saved schedules depend on this, and on the order of the steps. */
+const MAX_STEPS = 3000;
+
+interface Departures {
+  /** Returns false to lose the message. */
+  readonly arrives?: (message: InFlightMessage) => boolean;
+  /** The only node whose timers fire. */
+  readonly onlyTimersOf?: string;
+}
+
+/** Delivers each message at once, and fires the timers of the first `ms`. Throws DriverError. */
+export async function runWithoutRequests(
+  cluster: DrivenCluster,
+  ms: number,
+  { arrives = () => true, onlyTimersOf }: Departures = {},
+  afterStep: () => void = () => undefined,
+): Promise<void> {
+  for (let left = MAX_STEPS; left > 0; left--) {
+    const message = cluster.oldestInFlight();
+    const timer = onlyTimersOf ? cluster.timersAt(onlyTimersOf)[0] : cluster.earliestTimer();
+    if (message !== undefined)
+      await cluster.applyToMessage(arrives(message) ? 'deliver' : 'drop', message);
+    else if (timer !== undefined && timer.dueTimeMs <= ms)
+      await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
+    else return;
+    afterStep();
+  }
+}
+
+/** True if the run has faults while the nodes join, although other runs have a calm start. */
+export const hasEarlyFaults = ({ setup }: DrivenCluster): boolean => setup.calmMs === 0;

@@ -1,0 +1,73 @@
+/** Finds out how long a program's nodes need to join each other, and whether they die if they cannot. */
+
+import { segmentOf } from '../../../schedule/segment.js';
+import { runWithoutRequests } from '../calm-start.js';
+import type { DrivenCluster, InFlightMessage } from '../cluster.js';
+import type { ClusterHarness, Joining } from '../harness.js';
+import { shapeIn } from '../simulation/message-shape.js';
+
+const WATCHED_MS = 20_000;
+/** A call may take minutes to time out. */
+const CUT_OFF_MS = 300_000;
+
+/** Timeouts are random, so several seeds are watched, and a calm start takes longer than any did. */
+const SEEDS = 3;
+const MARGIN = { factor: 2, ms: 10 };
+
+async function createEarlyCluster(harness: ClusterHarness, seed: number): Promise<DrivenCluster> {
+  const cluster = await harness.createCluster({ calmMs: 0, seed: seed % 2 ** 31 });
+  cluster.recorder.stopChecking();
+  return cluster;
+}
+
+function isUpkeep(message: InFlightMessage): boolean {
+  const segment = segmentOf(message);
+  return segment !== undefined && !segment.isConnect && segment.lastWrite < 0;
+}
+
+/** Returns the last time at which one node tells another something of a new kind, if any does. */
+async function timeJoining(cluster: DrivenCluster, ms: number): Promise<number | undefined> {
+  const seen = new Set<string>();
+  let lastMs: number | undefined;
+  await runWithoutRequests(cluster, ms, {
+    arrives(inFlight) {
+      const { from, to, message } = inFlight;
+      const news = `${from} ${to} ${shapeIn(cluster, message)}`;
+      if (from !== to && !isUpkeep(inFlight) && !seen.has(news)) lastMs = cluster.nowMs;
+      seen.add(news);
+      return true;
+    },
+  });
+  return lastMs;
+}
+
+/** Returns the error, if a node dies when it reaches nobody, or when its peers are slow to start. */
+async function findFatalError(harness: ClusterHarness): Promise<string | undefined> {
+  for (const departures of [{ arrives: () => false }, { onlyTimersOf: harness.nodes.at(-1)! }]) {
+    const cluster = await createEarlyCluster(harness, harness.options.seed);
+    let error: string | undefined;
+    cluster.onUncaught = ({ message }) => void (error ??= message.split('\n', 1)[0]);
+    await runWithoutRequests(cluster, CUT_OFF_MS, departures);
+    if (error !== undefined) return error;
+  }
+  return undefined;
+}
+
+/** Returns undefined if the nodes need no calm start, or cannot have one. Throws DriverError. */
+export async function watchJoining(harness: ClusterHarness): Promise<Joining | undefined> {
+  let calmMs = 0;
+  for (let count = 0; count < SEEDS; count++) {
+    const cluster = await createEarlyCluster(harness, harness.options.seed + count);
+    const joinedMs = await timeJoining(cluster, count === 0 ? WATCHED_MS : MARGIN.factor * calmMs);
+    if (joinedMs === undefined) break;
+    // The only value would be chosen before the first fault.
+    const { profile, recorder } = cluster;
+    const hasDecided = recorder.events.some(({ kind }) => profile.completionKinds.includes(kind));
+    if ((profile.isSingleDecree && hasDecided) || harness.statistics.uncaught.size > 0)
+      return undefined;
+    calmMs = Math.max(calmMs, MARGIN.factor * joinedMs + MARGIN.ms);
+  }
+  if (calmMs === 0) return undefined;
+  const fatalError = await findFatalError(harness);
+  return { calmMsPerNode: calmMs / harness.nodes.length, ...(fatalError && { fatalError }) };
+}
