@@ -3,6 +3,11 @@ import { checkTrace } from '../check/pipeline.js';
 import { describeCheck } from '../report/check/check-report.js';
 import { parseLine } from '../trace/parse/parse.js';
 import { readJepsenHistory } from './history.js';
+import type { HistoryOptions } from './options.js';
+
+async function* bytesOf(text: string): AsyncGenerator<Uint8Array> {
+  yield await Promise.resolve(Buffer.from(text));
+}
 
 /** Reads sequential operations, each given as `f request type reply` and further fields. */
 function readOperations(operations: (readonly string[])[]) {
@@ -10,10 +15,7 @@ function readOperations(operations: (readonly string[])[]) {
     `{:process 0, :type :invoke, :f :${f}, :value ${request}}`,
     `{:process 0, :type :${type}, :f :${f}, :value ${reply} ${rest}}`,
   ]);
-  async function* input(): AsyncGenerator<Uint8Array> {
-    yield await Promise.resolve(Buffer.from(`${entries.join('\n')}\n`));
-  }
-  return readJepsenHistory('h.edn', input());
+  return readJepsenHistory('h.edn', bytesOf(`${entries.join('\n')}\n`));
 }
 
 async function checkOperations(...operations: (readonly string[])[]) {
@@ -25,8 +27,8 @@ const write = (value: string, reply = value) => ['write', value, 'ok', reply];
 const read = (value: string) => ['read', 'nil', 'ok', value];
 
 it.each([
-  [read('7'), /the value 7, which no operation writes.*--initial-value/],
-  [['cas', '[7 8]', 'ok'], /expected 7, which no operation writes.*--initial-value/],
+  [read('7'), /the value 7, which no operation writes(?!.*--initial-value)/],
+  [['cas', '[7 8]', 'ok'], /expected 7, which no operation writes(?!.*--initial-value)/],
   [read('nil'), /Knossos accepts.*:fail/],
   [read('1'), /^(?!.*(no operation writes|Knossos))/],
 ])('explains the failure of %j after two writes', async (operation, explanation) => {
@@ -54,6 +56,25 @@ it.each([
   expect(verdict).toBe('unsafe');
   expect(text.includes('--initial-value')).toBe(isAsked);
   expect(text.includes('differs only in type')).toBe(field.includes('9'));
+});
+
+it.each([
+  ['a completed write', '0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil', false],
+  ['a read of nil', '0 :invoke :read nil\n0 :ok :read nil\n1 :invoke :read nil', false],
+  ['a concurrent write', '0 :invoke :write 1\n1 :invoke :read nil\n0 :ok :write 1', true],
+  ['a timeout', '0 :invoke :write 1\n0 :info :write 1\n1 :invoke :read nil', true],
+  [
+    'a refusal',
+    '0 :invoke :cas [1 2]\n0 :fail :cas [1 2] :precondition-failed\n1 :invoke :read nil',
+    true,
+  ],
+])('asks for the initial value only if it would help, after %s', async (_, start, helps) => {
+  const checkWith = async (options: HistoryOptions) => {
+    const [trace] = await readJepsenHistory('h.edn', bytesOf(`${start}\n1 :ok :read 7\n`), options);
+    return checkTrace(trace!, 'log');
+  };
+  expect((await checkWith({})).first!.got.includes('--initial-value')).toBe(helps);
+  expect((await checkWith({ initialValue: { value: 7 } })).verdict !== 'unsafe').toBe(helps);
 });
 
 it("takes an update's value as it was stored, if reads return that form", async () => {

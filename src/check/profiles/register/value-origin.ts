@@ -33,9 +33,10 @@ export function describeOrigin(
   const requests = events.flatMap(({ event, line: at }) =>
     event.kind === 'propose' ? [{ event, at }] : [],
   );
-  const request = requests
-    .filter(({ event, at }) => at < line && event.at === response.at && event.op === response.op)
-    .at(-1)?.event;
+  const { event: request, at: requestLine = line } =
+    requests
+      .filter(({ event, at }) => at < line && event.at === response.at && event.op === response.op)
+      .at(-1) ?? {};
   const isCompared = request?.does === 'compare-and-set';
   const value = isCompared ? request.expected : response.value;
   if (value === undefined || (!isCompared && request?.does !== 'read')) return NO_ORIGIN;
@@ -57,5 +58,10 @@ export function describeOrigin(
   const isInitialStated = history === undefined || history.isInitialStated === true;
   if (differsInType(header.initial))
     return { text: `${text}. The initial value is ${showJson(header.initial)}, ${TYPE_NOTE}` };
-  return { text: isInitialStated ? text : text + INITIAL_VALUE_NOTE };
+  // An operation that succeeded before the request began has left or read another value.
+  const followsOtherValue = events.some(
+    ({ event, line: at }) =>
+      at < requestLine && event.kind === 'returned' && event.applied !== false,
+  );
+  return { text: isInitialStated || followsOtherValue ? text : text + INITIAL_VALUE_NOTE };
 }
