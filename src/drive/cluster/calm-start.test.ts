@@ -1,5 +1,7 @@
 // Nodes that must join each other before they serve, on a module that answers as a layer does.
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type NodeBug, nodeModule } from '../../../conformance/subjects/node.js';
 import { reportingOnlyDecisions } from '../../../conformance/subjects/nodes/test-cluster.js';
@@ -18,19 +20,28 @@ interface Habits {
   readonly raises?: (kind: string, isJoined: boolean) => string | false;
   readonly proposesItself?: true;
   readonly takesOneRequest?: true;
+  /** When it writes its only file. */
+  readonly writesAt?: 'start' | 'welcome';
 }
 
 /** Each node waits for as many seconds as its number says, and then asks n1 to let it join. */
 function joining(habits: Habits): NodeModule {
-  const { unwelcome, bug = 'right', raises, proposesItself, takesOneRequest } = habits;
+  const { unwelcome, bug = 'right', raises, proposesItself, takesOneRequest, writesAt } = habits;
   const module = reportingOnlyDecisions(nodeModule(bug));
   return {
     ...module,
-    capabilities: { timers: true, sockets: true },
+    capabilities: {
+      timers: true,
+      sockets: true,
+      ...(writesAt && { crash: true, mayStoreNothing: true }),
+    },
+    ...(writesAt && { disks: 'folders' }),
     async createNode(init) {
       const node = await module.createNode(init);
       const index = init.nodes.indexOf(init.node);
       let [isJoined, requestCount] = [index === 0, 0];
+      const write = (): void => writeFileSync(join(init.dir, 'state'), 'state');
+      if (writesAt === 'start') write();
       const ask: Effects = {
         out: [{ to: 'n1', message: { kind: 'join' } }],
         timers: [{ id: 'unwelcome', after: 1000 }],
@@ -45,6 +56,7 @@ function joining(habits: Habits): NodeModule {
         if (message.kind === 'join') return { out: [{ to: from, message: { kind: 'welcome' } }] };
         if (message.kind !== 'welcome') return isJoined ? node.deliver(message, from) : undefined;
         isJoined = true;
+        if (writesAt === 'welcome') write();
         return proposesItself && node.propose('x');
       }
       return {
@@ -92,6 +104,14 @@ describe('a calm start', () => {
   test('is not said to be needed by a program that can do without', async () => {
     const { verdict, summary } = await drive({ unwelcome: 'serves' });
     expect([verdict, summary.includes('calm')]).toEqual(['conforms', false]);
+  });
+
+  test.each([
+    ['welcome', true],
+    ['start', false],
+  ] as const)('hides no file: one written at the %s brings restarts: %s', async (writesAt, is) => {
+    const { reached } = await drive({ unwelcome: 'serves', writesAt }, { runs: 10, schedules: 0 });
+    expect(reached.restarts > 0).toBe(is);
   });
 
   test('hides no disagreement, and is saved with its schedule', async () => {

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, lstatSync, openSync, readSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { runWithoutRequests } from '../calm-start.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness } from '../harness.js';
 import type { TimerRoles } from '../timer-roles.js';
@@ -48,8 +49,11 @@ const digestFiles = (cluster: DrivenCluster): Map<string, string> =>
  * they start does not count, since that may be the adapter's configuration or a process id.
  */
 export async function watchFiles(harness: ClusterHarness, timers: TimerRoles): Promise<string[]> {
-  const cluster = await harness.createCluster();
+  // What a node writes during its calm start counts, such as the promise of the first election.
+  const { joining } = harness.traits;
+  const cluster = await harness.createCluster(joining && { calmMs: 0 });
   const atStart = digestFiles(cluster);
+  if (joining) await runWithoutRequests(cluster, joining.calmMsPerNode * cluster.nodes.length);
   const listWritten = (): string[] =>
     [...digestFiles(cluster)]
       .filter(([path, digest]) => atStart.get(path) !== digest)
