@@ -114,6 +114,32 @@ describe('a calm start', () => {
     expect(reached.restarts > 0).toBe(is);
   });
 
+  test.each([
+    ['a new write', 1, true],
+    ['a retransmission', 0, false],
+  ])('after %s at 15 s, part %i of its stream, is longer: %s', async (_, first, isLonger) => {
+    const segment = (type: string, number: number): Effects => {
+      const wire = { tcp: type, connection: 1, first: number, segments: [['', 'AA==']] };
+      return { out: [{ to: 'n2', message: { type, wire } }] };
+    };
+    const module = joining({ unwelcome: 'serves', bug: 'own-value' });
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await module.createNode(init);
+      return {
+        ...node,
+        ...(init.node === 'n1' && {
+          start: () => ({ ...segment('data', 0), timers: [{ id: 'late', after: 15_000 }] }),
+          fire: (timer) => (timer === 'late' ? segment('retry', first) : node.fire!(timer)),
+        }),
+        deliver: (message: object, from) =>
+          'wire' in message ? undefined : node.deliver(message, from),
+      };
+    };
+    const options = { program: { buildWarnings: [] }, nodes: 3, runs: 0, shrinkRuns: 0 };
+    const { findings } = await driveClusterModule({ ...module, createNode }, 'program', options);
+    expect(findings[0]!.calmMs! > 15_000).toBe(isLonger);
+  });
+
   test('hides no disagreement, and is saved with its schedule', async () => {
     const habits = { unwelcome: 'dies', bug: 'own-value' } as const;
     const report = await drive(habits, { nodes: 3 });

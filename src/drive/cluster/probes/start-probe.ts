@@ -20,20 +20,25 @@ async function createEarlyCluster(harness: ClusterHarness, seed: number): Promis
   return cluster;
 }
 
-function isUpkeep(message: InFlightMessage): boolean {
+/** True if a segment brings no write beyond the last of its stream, which this updates. */
+function isUpkeep(message: InFlightMessage, lastWrites: Map<string, number>): boolean {
   const segment = segmentOf(message);
-  return segment !== undefined && !segment.isConnect && segment.lastWrite < 0;
+  if (segment === undefined || segment.isConnect) return false;
+  if (segment.lastWrite <= (lastWrites.get(segment.stream) ?? -1)) return true;
+  lastWrites.set(segment.stream, segment.lastWrite);
+  return false;
 }
 
 /** Returns the last time at which one node tells another something of a new kind, if any does. */
 async function timeJoining(cluster: DrivenCluster, ms: number): Promise<number | undefined> {
   const seen = new Set<string>();
+  const lastWrites = new Map<string, number>();
   let lastMs: number | undefined;
   await runWithoutRequests(cluster, ms, {
     arrives(inFlight) {
       const { from, to, message } = inFlight;
       const news = `${from} ${to} ${shapeIn(cluster, message)}`;
-      if (from !== to && !isUpkeep(inFlight) && !seen.has(news)) lastMs = cluster.nowMs;
+      if (from !== to && !isUpkeep(inFlight, lastWrites) && !seen.has(news)) lastMs = cluster.nowMs;
       seen.add(news);
       return true;
     },
