@@ -388,10 +388,22 @@ describe.runIf(canRunPrograms)('a Python program', () => {
         'accept',
         '63 bytes: type accept n 3 v x old None x',
       ],
+      [
+        'bytes(4) + zlib.compress(pickle.dumps({"type": "vote"}, 2), 3)',
+        'vote',
+        expect.stringMatching(/bytes: type vote$/),
+      ],
+      [
+        'zlib.compress(b"promise " * 2)',
+        'promise',
+        expect.stringMatching(/bytes: promise promise$/),
+      ],
+      ['gzip.compress(b"accept " * 2)', 'accept', expect.stringMatching(/bytes: accept accept$/)],
+      ['b"\\x00x^promise"', 'promise', '10 bytes: x^promise'],
       ['b"\\x00\\x07promise\\xff"', 'promise', '10 bytes: promise'],
     ])('%s is shown as text', async (data, type, text) => {
       const node = new LoneNode({
-        main: `import pickle; socket.socket(type=socket.SOCK_DGRAM).sendto(${data}, ("localhost", 8000))`,
+        main: `import gzip, pickle, zlib; socket.socket(type=socket.SOCK_DGRAM).sendto(${data}, ("localhost", 8000))`,
       });
       await node.start();
       expect(node.sent).toMatchObject([{ type, text }]);
