@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -11,6 +11,7 @@ from paxos_host import HostLimit, Json, Request, Unsupported
 from . import console
 from .request_queue import end_of_patience, rests_until
 from .scheduler import scheduler
+from .scripts import ScriptError
 
 if TYPE_CHECKING:
     from .node import Node
@@ -60,7 +61,9 @@ class Store:
 
     def _perform(self, node: Node, request: Request) -> Json:
         if request.does == "write":
-            self.put(node, request.value)
+            _require_answer("put", self.put(node, request.value))
+            if not node._wait_for_scripts():
+                raise ScriptError("a script that `put` ran has failed")
             return {}
         if request.does == "compare-and-set" and self.compare_and_set:
             applied = self.compare_and_set(node, request.expected, request.value)
@@ -70,6 +73,17 @@ class Store:
                 )
             return {"applied": applied}
         value = self.get(node)
+        _require_answer("get", value)
         if isinstance(value, (bytes, bytearray)):
             value = value.decode(errors="backslashreplace")
         return {"value": None if value == "" else value}
+
+
+def _require_answer(name: str, result: object) -> None:
+    """An operation that has only begun must not count as completed."""
+    if isinstance(result, Awaitable) or hasattr(result, "add_done_callback"):
+        problem = (
+            f"{name} returned a {type(result).__name__}, but must wait for the answer"
+        )
+        advice = "Pass a coroutine to `asyncio.run`, and call a future's `result`"
+        scheduler.fail(TypeError(f"{problem}. {advice}."))

@@ -23,6 +23,8 @@ export interface Project {
   readonly options?: string;
   /** The node of `host` and `port`, as an expression. */
   readonly nodeOf?: string;
+  /** Further arguments of `serve_program`. */
+  readonly operations?: string;
   /** A command that goes before Python's. */
   readonly launcher?: readonly string[];
   readonly files?: Readonly<Record<string, string>>;
@@ -40,13 +42,14 @@ const adapterOf = ({
   preamble = '',
   options = '{}',
   nodeOf = 'port - 8000',
+  operations = '',
 }: Project): string => `
 from paxos_program import serve_program
 ${IMPORTS}
 ${preamble}
 def start(node):
 ${start.replaceAll(/^/gm, '    ')}
-serve_program(${options}, start, node_of=lambda host, port: ${nodeOf})
+serve_program(${options}, start, node_of=lambda host, port: ${nodeOf}, ${operations})
 `;
 
 export class LoneNode {
@@ -100,6 +103,11 @@ export class LoneNode {
     return this.settle('propose', { value }, ms);
   }
 
+  /** Calls an operation of a store, and lets `ms` pass. */
+  operate(operation: object, ms: number = SETTLE_MS): Promise<string[]> {
+    return this.settle('propose', operation, ms);
+  }
+
   wait(ms: number): Promise<string[]> {
     return this.settle(undefined, {}, ms);
   }
@@ -124,6 +132,7 @@ export class LoneNode {
     const [printedLength, endMs] = [probe.stderr.length, node.nowMs + ms];
     const inFlight = [...late];
     const take = (answer: Answer): void => {
+      if (answer.unsupported) throw new Error('The command is unsupported.');
       const messages = answer.messages as Message[];
       inFlight.push(...messages.filter((message) => !this.loses(message)));
       this.sent.push(...messages);
