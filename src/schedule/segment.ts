@@ -18,6 +18,8 @@ export interface Segment {
   readonly isConnect: boolean;
   /** True if its sender refuses the connection, or no longer has it. */
   readonly isReset: boolean;
+  /** True if its sender has sent these parts before. */
+  readonly isResent: boolean;
 }
 
 interface Part {
@@ -65,6 +67,10 @@ export function segmentOf({ from, to, message }: Envelope): Segment | undefined 
     lastWrite: lastWrite < 0 ? -1 : first + lastWrite,
     isConnect: asksForListener && lastWrite < 0,
     isReset: wire.unknown === true || wire.tcp === 'reset' || wire.tcp === 'refuse',
+    isResent:
+      wire.tcp === undefined
+        ? String((message as { text?: unknown }).text).endsWith(' (resent)')
+        : wire.tcp === 'retry' || wire.tcp === 'ack',
   };
 }
 

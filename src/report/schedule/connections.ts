@@ -129,7 +129,7 @@ export class Connections {
     return crash === undefined ? [] : [`${node} crashed in step ${crash[1]}`];
   }
 
-  /** The first segment of a connection opens it. */
+  /** The first segment of a connection opens it, unless a calm start has. */
   private locate(envelope: Envelope, step: number): Located | undefined {
     const segment = segmentOf(envelope);
     if (segment === undefined) return undefined;
@@ -147,6 +147,11 @@ export class Connections {
     if (located === undefined) return;
     const { segment, connection, sender } = located;
     if (segment.isFromDialer && !segment.isConnect) connection.isUsed = true;
+    if (sender.sentPartCount === 0) {
+      // A calm start has no steps in the history, and delivers all that is sent in it.
+      sender.sentPartCount = countEarlierParts(segment);
+      for (let part = 0; part < sender.sentPartCount; part++) sender.deliveredParts.add(part);
+    }
     const newParts = segment.parts.slice(Math.max(0, sender.sentPartCount - segment.first));
     sender.sentPartCount += newParts.length;
     const hasData = newParts.some((part) => part.hasData);
@@ -219,7 +224,13 @@ export class Connections {
 const keyOf = ({ from, to }: Envelope, { connection, isFromDialer }: Segment): string =>
   JSON.stringify(isFromDialer ? [from, to, connection] : [to, from, connection]);
 
-function open(envelope: Envelope, { isConnect }: Segment, step: number): Connection {
+const countEarlierParts = ({ first, parts, isResent }: Segment): number =>
+  first + (isResent ? parts.length : 0);
+
+function open(envelope: Envelope, segment: Segment, step: number): Connection {
+  const { isConnect, isFromDialer } = segment;
+  const isNew = isConnect || (isFromDialer && countEarlierParts(segment) === 0);
+  const { from, to } = envelope;
   const endAt = (node: string): End => ({
     node,
     transfers: [],
@@ -227,9 +238,9 @@ function open(envelope: Envelope, { isConnect }: Segment, step: number): Connect
     sentPartCount: 0,
   });
   return {
-    openedIn: step,
-    dialer: endAt(envelope.from),
-    listener: endAt(envelope.to),
+    openedIn: isNew ? step : 0,
+    dialer: endAt(isFromDialer ? from : to),
+    listener: endAt(isFromDialer ? to : from),
     ...(isConnect && { connect: transferOf('connect', envelope, step, -1) }),
     isUsed: false,
     isReset: false,

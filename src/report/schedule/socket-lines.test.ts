@@ -404,3 +404,35 @@ describe('a failed connection', () => {
     expect(numbersOf(answered)).toBe('2-3');
   });
 });
+
+describe('a connection that a calm start has opened and used', () => {
+  const [call, reply] = [dialer.write('prepare', 3), listener.write('promise', 2)];
+
+  it('shows its later calls', () => {
+    expect(bodyOf([propose(call), deliver(call, reply), deliver(reply)])).toEqual([
+      '2-3. deliver n1 <-> n2: prepare  =>  promise',
+    ]);
+  });
+
+  const resentInGo: Envelope = {
+    from: 'n1',
+    to: 'n2',
+    message: {
+      text: 'join (resent)',
+      wire: { connection: [0, 1], fromDialer: true, first: 1, parts: [{ data: '' }] },
+    },
+  };
+
+  it.each([dialer.retry('join'), resentInGo])('misses nothing that is resent (%#)', (resent) => {
+    const run = [propose(), fire('a', resent), fire('b'), deliver(resent)];
+    expect(bodyOf(run).join()).not.toContain('join');
+  });
+
+  it('knows its ends if the listener speaks first, and a crash before that', () => {
+    const [down, up] = reboot('n1') as [Step, Step];
+    const push = sending({ do: 'fire', node: 'n2', timer: 'a' })(reply);
+    expect(
+      bodyOf([propose(), down, up, push, deliver(reply, dialer.control('reset'))]).at(-1),
+    ).toBe('5. deliver n2 -> n1: promise (rejected; n1 crashed in step 2)');
+  });
+});
