@@ -87,6 +87,13 @@ export class Terms {
       : { always: '"caps": {"crash": True}', never: '"caps": {"crash": False}' };
   }
 
+  /** How to declare that clocks drift by at most a tenth. */
+  get driftOption(): string {
+    return this.hello.caps?.sockets === true && this.hello.implementation.language === 'Go'
+      ? 'Clocks: paxcheck.Fields{"drift": 0.1} in Options'
+      : '"clocks": {"drift": 0.1}';
+  }
+
   /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */
   get untestedRestarts(): string {
     if (this.hello.caps?.mayStoreNothing === true) return 'restarts (the program writes no file)';

@@ -2,6 +2,7 @@
 
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { isSameJson } from '../../../base/objects.js';
+import type { Terms } from '../../terms.js';
 import type { ClusterFinding } from './finding.js';
 
 export const LONG_LEASE_ADVICE =
@@ -34,7 +35,7 @@ function isStaleLocalRead(finding: ClusterFinding): boolean {
   return !(hasAsked && hasHeard);
 }
 
-export const adviseClocks = (findings: readonly ClusterFinding[]): string[] =>
+export const adviseClocks = (findings: readonly ClusterFinding[], terms: Terms): string[] =>
   findings
     .filter(({ clocks, cause }) => clocks === undefined && cause === undefined)
     .filter(isStaleLocalRead)
@@ -42,6 +43,6 @@ export const adviseClocks = (findings: readonly ClusterFinding[]): string[] =>
     .map(
       ({ at }) =>
         `${at} answered the read without asking a peer. If it relies on a lease, declare the drift ` +
-        'that the lease allows for, such as "clocks": {"drift": 0.1}, and search again. Until then, ' +
+        `that the lease allows for, such as ${terms.driftOption}, and search again. Until then, ` +
         'clocks are arbitrary, and no lease is safe. See docs/guides/leases.md.',
     );

@@ -153,7 +153,7 @@ function suggestNextSteps(
   if (findings.length > 0)
     return [
       ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(harness.hosts.hello)]),
-      ...adviseClocks(findings),
+      ...adviseClocks(findings, new Terms(hello)),
       ...new Set(stallAdvice),
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',
