@@ -101,9 +101,9 @@ func refuseAdapter(advice string) {
 
 // ServeProgram answers paxcheck's commands, and then exits.
 func ServeProgram(program Program) {
-	isStore := program.Put != nil
-	if isStore != (program.Get != nil) || isStore == (program.OnRequest != nil) {
-		refuseAdapter("The adapter's Program needs either OnRequest, which makes the node propose a value, or both Put and Get.")
+	isStore := program.Put != nil || program.Get != nil || program.CompareAndSet != nil
+	if isStore == (program.OnRequest != nil) || isStore && (program.Put == nil || program.Get == nil) {
+		refuseAdapter("The adapter's Program needs either OnRequest, which makes the node propose a value, or both Put and Get, with which CompareAndSet is optional.")
 	}
 	options := program.Options
 	options.startsAfresh = true

@@ -23,6 +23,8 @@ export type Faults = (inFlight: Envelope[]) => Envelope[];
 export class ProgramNode {
   /** What the program has printed, in all its starts. */
   readonly lines: string[] = [];
+  /** Its other events. */
+  readonly events: object[] = [];
   readonly folder: string = temporaryFolder();
   /** When each timer is due. */
   readonly timers = new Map<string, number>();
@@ -43,10 +45,12 @@ export class ProgramNode {
     assert(this.probe.lastLine.length < MAX_ANSWER_BYTES, 'The answer is too long.');
     if (answer.error)
       throw new Error(`${answer.error.hostLimit ? 'limit' : 'failure'}: ${answer.error.message}`);
+    assert(!('unsupported' in answer), `${command} is unsupported.`);
     this.uncaught.note(answer);
     for (const { id, after = 0 } of answer.timers) this.timers.set(id, this.network.nowMs + after);
-    for (const { kind, text } of answer.events as { kind: string; text: string }[])
-      if (kind === 'line') this.lines.push(text);
+    for (const event of answer.events as { kind: string; text: string }[])
+      if (event.kind === 'line') this.lines.push(event.text);
+      else this.events.push(event);
     for (const { to, message } of answer.out) this.network.send({ from: this.name, to, message });
   }
 

@@ -1,0 +1,3 @@
+module paxosstore
+
+go 1.23
