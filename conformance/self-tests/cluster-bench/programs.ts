@@ -54,10 +54,10 @@ const LANGUAGES: readonly Language[] = [
       return [node];
     },
     sampleAdapter: 'paxosprogram/sample/adapter.go',
-    subjects: ['go_rpc'],
+    subjects: ['go_rpc', 'go_store', 'raft_store'],
     placeSubject(subject, folder) {
-      const adapter = join(folder, 'paxos/adapter.go');
-      cpSync(join(SUBJECTS, 'go/subjects/go-rpc'), folder, { recursive: true });
+      const adapter = join(folder, subject === 'go_rpc' ? 'paxos' : '', 'adapter.go');
+      cpSync(join(SUBJECTS, 'go/subjects', subject.replace('_', '-')), folder, { recursive: true });
       cpSync(join(SUBJECTS, `go/adapters/${subject}.go`), adapter);
       return adapter;
     },

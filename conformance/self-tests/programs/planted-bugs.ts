@@ -4,4 +4,6 @@ export const PLANTED_BUGS = {
   py_http: ['adopt', 'forget'],
   py_asyncio: ['last', 'promise'],
   go_rpc: ['anyvote', 'raise'],
+  go_store: ['local', 'deposed', 'early', 'twice', 'forget'],
+  raft_store: ['local'],
 } as const;
