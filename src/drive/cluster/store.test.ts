@@ -66,3 +66,11 @@ test('a store that completes reads, but no write, does not pass', async () => {
     /^INCONCLUSIVE.*and 0 writes, and a pass needs 5 of each/,
   );
 });
+
+test('a store that is interrupted before its first run is reported as a store', async () => {
+  const texts: string[] = [];
+  await drive(undefined, {
+    onFindings: (report) => void texts.push(describeClusterReport(report).join('\n')),
+  });
+  expect(texts[0]).toContain('not tested, because no operation completed');
+});
