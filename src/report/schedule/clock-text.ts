@@ -18,7 +18,7 @@ export function describeClocks(clocks: RunClocks | undefined): string[] {
 
 /** Returns one line, or none if the run has no calm start. */
 export const describeCalmStart = (calmMs = 0): string[] =>
-  calmMs === 0 ? [] : [`Start: ${calmMs} ms without a fault or a request, in which the nodes join`];
+  calmMs === 0 ? [] : [`Start: ${calmMs} ms without a fault or a request, for the nodes to join`];
 
 /** Returns the simulated time of a step, which alone can be compared between nodes. */
 export function timeOfStep(
