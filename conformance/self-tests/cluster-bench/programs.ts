@@ -40,7 +40,7 @@ const LANGUAGES: readonly Language[] = [
       join(project, 'paxos-cluster/paxos_main.py'),
     ],
     sampleAdapter: 'paxos-program/paxos_adapter.py',
-    subjects: ['py_udp', 'py_http', 'py_asyncio'],
+    subjects: ['py_udp', 'py_http', 'py_asyncio', 'py_store'],
     placeSubject: (subject) => join(SUBJECTS, `python/adapters/${subject}.py`),
   },
   {

@@ -3,6 +3,7 @@ export const PLANTED_BUGS = {
   py_udp: ['adopt', 'stale'],
   py_http: ['adopt', 'forget'],
   py_asyncio: ['last', 'promise'],
+  py_store: ['local', 'deposed', 'early', 'twice', 'forget'],
   go_rpc: ['anyvote', 'raise'],
   go_store: ['local', 'deposed', 'early', 'twice', 'forget'],
   raft_store: ['local'],

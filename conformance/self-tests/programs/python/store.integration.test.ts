@@ -147,13 +147,15 @@ describe.runIf(canRunPrograms)('the test of a Python store', () => {
 
   test('follows redirects, and its printed command repeats a failure without compare-and-set', () => {
     const project = projectWith('put=call, get=call');
-    const search = '--random-runs 20 --max-schedules 0 --shrink-runs 0 --threads 1';
+    const search = '--seed 2 --random-runs 20 --max-schedules 0 --shrink-runs 0 --threads 1';
     const drive = (words: string) => runPaxcheck(['drive', ...words.split(' ')], project).stdout;
     const failureIn = (report: string) => /^Violation:[^]*^Found:.*/m.exec(report)?.[0];
 
     // A restart of the first node loses the value.
     const found = drive(`${search} --program adapter.py`);
     expect(found).toMatch(/^UNSAFE .* violates linearizable/);
+    // Only a later run could depend on what an earlier one has learned about the operations.
+    expect(found).not.toContain(', 1 simulated)');
     expect(failureIn(found)).toMatch(/n[23] returned "[^]* restart n1/);
     const [, command = ''] = /^Reproduce: paxcheck drive (.* --run \d+ .*)/m.exec(found) ?? [];
     expect(failureIn(drive(command))).toBe(failureIn(found));

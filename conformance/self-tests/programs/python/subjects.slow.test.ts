@@ -1,4 +1,4 @@
-// Three ordinary programs run unedited. Their READMEs name the bugs that BUG plants.
+// Four ordinary programs run unedited. Their READMEs name the bugs that BUG plants.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { canRunPrograms, pathOf } from './layer.js';
 
 const MAX_SECONDS = 1800;
 
-const PROGRAMS = (['py_udp', 'py_http', 'py_asyncio'] as const).map((name) => ({
+const PROGRAMS = (['py_udp', 'py_http', 'py_asyncio', 'py_store'] as const).map((name) => ({
   name,
   bugs: PLANTED_BUGS[name],
 }));
