@@ -169,6 +169,13 @@ describe('a calm start', () => {
     expect(findings[0]).toMatchObject({ got: 'Early', calmMs: 0 });
   });
 
+  test('is not probed beyond the time limit', async () => {
+    const commands: string[] = [];
+    const transcript = (line: string) => void commands.push(line);
+    await drive({ unwelcome: 'retries' }, { nodes: 3, isLate: () => true, transcript });
+    expect(commands.join()).not.toContain('"fire"');
+  });
+
   test('is not used if it would choose the only value', async () => {
     const habits = { unwelcome: 'retries', bug: 'own-value', proposesItself: true } as const;
     const { verdict, findings } = await drive(habits, { nodes: 3 });

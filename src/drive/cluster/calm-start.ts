@@ -13,16 +13,17 @@ interface Departures {
   readonly arrives?: (message: InFlightMessage) => boolean;
   /** The only node whose timers fire. */
   readonly onlyTimersOf?: string;
+  readonly isLate?: () => boolean;
 }
 
 /** Delivers each message at once, and fires the timers of the first `ms`. Throws DriverError. */
 export async function runWithoutRequests(
   cluster: DrivenCluster,
   ms: number,
-  { arrives = () => true, onlyTimersOf }: Departures = {},
+  { arrives = () => true, onlyTimersOf, isLate }: Departures = {},
   afterStep: () => void = () => undefined,
 ): Promise<void> {
-  for (let left = MAX_STEPS; left > 0; left--) {
+  for (let left = MAX_STEPS; left > 0 && !isLate?.(); left--) {
     const message = cluster.oldestInFlight();
     const timer = onlyTimersOf ? cluster.timersAt(onlyTimersOf)[0] : cluster.earliestTimer();
     if (message !== undefined)

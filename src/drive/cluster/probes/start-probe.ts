@@ -30,11 +30,16 @@ function isUpkeep(message: InFlightMessage, lastWrites: Map<string, number>): bo
 }
 
 /** Returns the last time at which one node tells another something of a new kind, if any does. */
-async function timeJoining(cluster: DrivenCluster, ms: number): Promise<number | undefined> {
+async function timeJoining(
+  cluster: DrivenCluster,
+  ms: number,
+  isLate: () => boolean,
+): Promise<number | undefined> {
   const seen = new Set<string>();
   const lastWrites = new Map<string, number>();
   let lastMs: number | undefined;
   await runWithoutRequests(cluster, ms, {
+    isLate,
     arrives(inFlight) {
       const { from, to, message } = inFlight;
       const news = `${from} ${to} ${shapeIn(cluster, message)}`;
@@ -52,7 +57,10 @@ async function findFatalError(harness: ClusterHarness): Promise<string | undefin
     const cluster = await createEarlyCluster(harness, harness.options.seed);
     let error: string | undefined;
     cluster.onUncaught = ({ message }) => void (error ??= message.split('\n', 1)[0]);
-    await runWithoutRequests(cluster, CUT_OFF_MS, departures);
+    await runWithoutRequests(cluster, CUT_OFF_MS, {
+      ...departures,
+      isLate: harness.options.isLate,
+    });
     if (error !== undefined) return error;
   }
   return undefined;
@@ -63,7 +71,8 @@ export async function watchJoining(harness: ClusterHarness): Promise<Joining | u
   let calmMs = 0;
   for (let count = 0; count < SEEDS; count++) {
     const cluster = await createEarlyCluster(harness, harness.options.seed + count);
-    const joinedMs = await timeJoining(cluster, count === 0 ? WATCHED_MS : MARGIN.factor * calmMs);
+    const watchedMs = count === 0 ? WATCHED_MS : MARGIN.factor * calmMs;
+    const joinedMs = await timeJoining(cluster, watchedMs, harness.options.isLate);
     if (joinedMs === undefined) break;
     // The only value would be chosen before the first fault.
     const { profile, recorder } = cluster;

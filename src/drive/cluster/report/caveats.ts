@@ -29,7 +29,7 @@ export function listCaveats({
         (joining?.fatalError === undefined
           ? `the cluster did not recover in ${plural(unformedRuns, 'check')}`
           : `one may die of "${joining.fatalError}"`) +
-        '. Such runs were judged only for safety. To do without a calm start, let a node ask each peer until it has joined.',
+        '. Such runs were judged only for safety. If a node joins only once, let it ask each peer until it succeeds.',
     });
   if (reached.isStore && reached.simulatedRuns > 1 && emptyReadCount === 0)
     caveats.push({
