@@ -4,10 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type NodeBug, nodeModule } from '../../../conformance/subjects/node.js';
-import { reportingOnlyDecisions } from '../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createThreeNodeHarness,
+  reportingOnlyDecisions,
+} from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
 import type { Schedule } from '../../schedule/schedule.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
+import { watchJoining } from './probes/start-probe.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
@@ -169,11 +173,10 @@ describe('a calm start', () => {
     expect(findings[0]).toMatchObject({ got: 'Early', calmMs: 0 });
   });
 
-  test('is not probed beyond the time limit', async () => {
-    const commands: string[] = [];
-    const transcript = (line: string) => void commands.push(line);
-    await drive({ unwelcome: 'retries' }, { nodes: 3, isLate: () => true, transcript });
-    expect(commands.join()).not.toContain('"fire"');
+  test.each([false, true])('is probed unless the time is over: %s', async (isOver) => {
+    const module = joining({ unwelcome: 'retries' });
+    const harness = await createThreeNodeHarness(module, { isLate: () => isOver });
+    expect((await watchJoining(harness)) === undefined).toBe(isOver);
   });
 
   test('is not used if it would choose the only value', async () => {
