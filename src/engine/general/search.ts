@@ -7,6 +7,7 @@
 import type { Protocol } from '../../../model/protocol.js';
 import type { Progress, SearchLimits, StopReason } from '../search-limits.js';
 import { sumCoverage } from './coverage/coverage.js';
+import { coverageOfCalmRun } from './coverage/step-counter.js';
 import type { FieldOptions } from './fields/field-watch.js';
 import { missingFieldsOf } from './fields/missing-fields.js';
 import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
@@ -109,8 +110,9 @@ export class GeneralSearch<S, A> {
       .sort((left, right) => right.stateCount - left.stateCount);
     const isRecoveryLarger = (unresolved?.stateCount ?? 0) > this.total('distinct');
     const widest = limit === null || isRecoveryLarger ? undefined : this.frontier.widestParts?.();
+    const results = share.findings.results(isComplete, limit === null ? undefined : unresolved);
     return {
-      ...share.findings.results(isComplete, limit === null ? undefined : unresolved),
+      ...results,
       ...(widest && { widest }),
       distinct: this.total('distinct'),
       depth: this.level + (this.total('waiting') > 0 ? 2 : 1),
@@ -119,7 +121,10 @@ export class GeneralSearch<S, A> {
       limit,
       exploredLength: share.refutation?.level ?? this.level,
       bytes: this.bytes,
-      coverage: sumCoverage(summaries.map(({ coverage }) => coverage)),
+      coverage: sumCoverage([
+        ...summaries.map(({ coverage }) => coverage),
+        ...results.properties.map(({ run }) => coverageOfCalmRun(this.protocol, run)),
+      ]),
       ...(this.options.watchesFields === true && {
         missingFields: missingFieldsOf(summaries.flatMap(({ fieldUses }) => fieldUses)),
       }),

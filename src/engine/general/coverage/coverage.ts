@@ -6,7 +6,7 @@ export interface CoverageRow {
   readonly group?: string;
   /** The name of the action or step, or the type of the message. Absent for a restart. */
   readonly name?: string;
-  /** The number of such steps from the explored states. */
+  /** The number of such steps from the explored states, and in a counterexample to `everyRun`. */
   taken: number;
   /**
    * How many of them had an effect. An action has one if it changes the state, and a handler if it

@@ -6,6 +6,7 @@ import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import { literalOf, typeNameOf } from '../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
+import type { ProtocolRun } from '../types.js';
 import { type Coverage, type CoverageRow, sumCoverage } from './coverage.js';
 import { NodeTally } from './node-tally.js';
 
@@ -87,4 +88,19 @@ export function stepCounterFor<S, A>(protocol: Protocol<S, A>): StepCounter<S, A
   const cluster = clusterBehind(protocol);
   if (cluster === undefined) return new ActionCounter();
   return new NodeStepCounter(cluster) as StepCounter<unknown, unknown>;
+}
+
+/** Counts the steps that follow a stuck state in its counterexample, which the search did not take. */
+export function coverageOfCalmRun<S, A>(
+  protocol: Protocol<S, A>,
+  run: ProtocolRun<S, A> | undefined,
+): Coverage {
+  if (run?.calm === undefined) return [];
+  const counter = stepCounterFor(protocol);
+  let source = run.transitions.at(-1)?.next ?? run.start;
+  for (const step of run.calm.transitions as readonly ProtocolStep<S, A>[]) {
+    counter.count(source, step, true);
+    source = step.next;
+  }
+  return counter.coverage();
 }

@@ -240,6 +240,14 @@ describe('everyRun', () => {
     ['a step that changes nothing is no way out', { idle: () => ({}) }, [], 'deadEnd'],
   ])('%s', (_, steps, timers, end) => expect(endOf(steps, timers)).toBe(end));
 
+  it('counts the steps of its counterexample in the coverage', () => {
+    expect(explore({ beat, finish: () => [], idle: () => ({}) }, []).coverage).toMatchObject([
+      { name: 'beat', effective: 1 },
+      { name: 'finish', effective: 0 },
+      { name: 'idle', effective: 0 },
+    ]);
+  });
+
   it('allows exactly the spare', () => {
     const finishAt = (last: number) => (count: number) => (count === last ? { state: -1 } : []);
     expect(endOf({ add, finish: finishAt(3) }, ['add'])).toBe('passes');
