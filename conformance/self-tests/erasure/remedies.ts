@@ -137,6 +137,8 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
     /, write ("(?:since|configuration)": .*\})/,
     (testCase, [, fields]) => withHeaderFields(testCase, JSON.parse(`{${fields!}}`) as object),
   ],
+  // An erased prefix cannot spare single lines, so multi's configurations.test.ts follows this one.
+  [/^keep the first header of the run/, () => 'untrue'],
   // This remedy is for a declaration that is too low, and the generated ones are right.
   [/^read that line, which may show a real fault/, () => 'untrue'],
   [

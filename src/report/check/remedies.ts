@@ -156,6 +156,16 @@ export function resolveStart(result: CheckResult): Remedy {
   );
 }
 
+/** No boundary tells a late Multi-Paxos trace the quorums below it, so `since` is no remedy. */
+export const restateChanges = (result: CheckResult): Remedy =>
+  anyOf(
+    declareRunStart(result),
+    isMapped(result)
+      ? 'if earlier log files still exist, supply them'
+      : 'keep the first header of the run, and begin the trace with the "configure" lines that were ' +
+          "cut off. If there were none, begin it with one for epoch 0 that repeats the header's members and quorums",
+  );
+
 /** `logged` is a chosen change, which shows who votes after it but not who voted before. */
 export function declareConfiguration(result: CheckResult, logged?: StartConfiguration): Remedy {
   const place = headerPlace(result);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeUntestedRule } from '../../../../report/check/evidence.js';
+import { describeGap, describeUntestedRule } from '../../../../report/check/evidence.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../../../testing/traces.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../../pipeline.js';
@@ -94,6 +94,28 @@ describe('a trace that starts after a change', () => {
     expect(check(LATE, choose(29), rival, 'n2 decided y@29', choose(30)).verdict).toBe('unsafe');
   });
 
+  describe.each([{}, LATE, { since: 40 }])('with %j', (fields) => {
+    const steps = [choose(29), 'n2 accept 2 y@29; n2,n3,n4 accepted 2 y@29', choose(30)];
+
+    it('says that a second value depends on the quorums, and asks for the earlier changes', () => {
+      const result = check(fields, ...steps);
+      const { text, remedy } = describeGap(result.evidence!.gaps[0]!, result);
+      expect(text).toMatch(/agreement in slot 29 .* depends on which quorums were in force/);
+      expect(remedy).toMatch(/keep the first header .* "configure" lines .* epoch 0/);
+      expect(remedy).not.toMatch(/(move|set) "since"/);
+    });
+
+    it.each([
+      ['none', adopt('n1', 0, 0, 'n1,n2,n3,n4'), true],
+      ['one under which the votes choose it', adopt('n1', 1, 20), true],
+      ['one under which they do not', adopt('n1', 1, 20, 'n1'), false],
+    ])('is resolved by that advice, if the earlier change was %s', (_, change, isChosen) => {
+      const result = check(fields, change, ...steps);
+      expect(rulesOf(result).includes('agreement')).toBe(isChosen);
+      expect(result.evidence!.gaps.map(({ kind }) => kind)).not.toContain('unresolved');
+    });
+  });
+
   it('is not blamed by an epoch that may be outdated', () => {
     const [old, steps] = [adopt('n4', 1, 20, 'n3,n4'), [choose(30), choose(31)]];
     expect(check(LATE, ...steps, old)).toMatchObject({ verdict: 'inconclusive', findings: [] });
@@ -104,6 +126,15 @@ describe('a trace that starts after a change', () => {
     const steps = [choose(1), choose(2, 'n1,n2'), adopt('n1', 1, 3, 'n1,n2,n3,n4'), choose(3)];
     expect(check({}, ...steps)).toMatchObject({ verdict: 'inconclusive', findings: [] });
     expect(rulesOf(check({ since: 0 }, ...steps))).toEqual(['decision-has-quorum']);
+  });
+
+  it('needs only a boundary to resolve a late adoption', () => {
+    const steps = [choose(29), choose(30), adopt('n4', 1, 29)];
+    const result = check({}, ...steps);
+    const gap = result.evidence!.gaps[0]!;
+    expect(gap).toMatchObject({ rule: 'configuration-of-slot' });
+    expect(describeGap(gap, result).remedy).toMatch(/set "since"/);
+    expect(check(LATE, ...steps).verdict).toBe('conforms');
   });
 
   it('may adopt the quorums of its header late', () => {
