@@ -82,8 +82,10 @@ export class Terms {
 
   /** How a program's adapter forces restarts, and how it ends them. */
   get restartOptions(): { readonly always: string; readonly never: string } {
-    return this.hello.implementation.language === 'Go'
-      ? { always: 'Recovers: true', never: 'StoresNothing: true' }
+    const { language } = this.hello.implementation;
+    if (language === 'Go') return { always: 'Recovers: true', never: 'StoresNothing: true' };
+    return language === 'Java'
+      ? { always: '"caps", Map.of("crash", true)', never: '"caps", Map.of("crash", false)' }
       : { always: '"caps": {"crash": True}', never: '"caps": {"crash": False}' };
   }
 

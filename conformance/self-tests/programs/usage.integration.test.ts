@@ -27,9 +27,9 @@ describe.skipIf(process.platform === 'win32')('--program', () => {
   test.each([
     ['missing.py', /There is no file missing\.py.*init --template program/],
     ['.', /There is no file \./],
-    ['adapter.rb', /does not end in \.py or \.go.*--template cluster/],
-    ['node.py', /node\.py is no adapter, because it does not call serve_program/],
-    ['node.go', /node\.go is no adapter, because it does not call ServeProgram/],
+    ['adapter.rb', /ends in none of \.py, \.go and \.java.*--template cluster/],
+    ['node.py', /node\.py is no adapter, because it does not use serve_program/],
+    ['node.go', /node\.go is no adapter, because it does not use ServeProgram/],
     ['adapter.py -- python3 node.py', /Both --program and a command were given/],
     ['adapter.py --module node.mjs', /Both --program and --module were given/],
     ['adapter.py --role leader', /cannot be used with --role leader/],

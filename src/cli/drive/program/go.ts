@@ -1,13 +1,14 @@
 /** Builds a Go program with its adapter, in a temporary folder. */
 
-import { mkdirSync, readFileSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, sep } from 'node:path';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { DriverError, createBuildFolder } from '../../../drive/drive.js';
 import { packagePath } from '../../terminal/shipped.js';
 import {
   type PreparedProgram,
   type ProgramLanguage,
   buildError,
+  projectOf,
   runTool,
   whileBuilding,
 } from './language.js';
@@ -29,12 +30,6 @@ function assembleBuilder(folder: string): void {
   mkdirSync(folder);
   for (const source of sources) writeFileSync(join(folder, basename(source)), readFileSync(source));
   writeFileSync(join(folder, 'go.mod'), BUILDER_MODULE);
-}
-
-/** The nodes work in the current folder, unless the adapter lies elsewhere. */
-function projectOf(adapter: string): string {
-  const current = realpathSync('.');
-  return adapter.startsWith(current + sep) ? current : dirname(adapter);
 }
 
 /** `flags` go to conformance/layers/go/builder. Throws DriverError. */

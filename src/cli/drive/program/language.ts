@@ -1,6 +1,8 @@
 /** What `--program` needs to know of a language, and how it runs that language's tools. */
 
 import { once } from 'node:events';
+import { realpathSync } from 'node:fs';
+import { dirname, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { DriverError, startProcessGroup } from '../../../drive/drive.js';
 
@@ -12,10 +14,18 @@ export interface PreparedProgram {
 
 export interface ProgramLanguage {
   readonly extension: string;
-  /** The layer's function that every adapter calls. */
+  /** A name that every adapter uses. */
   readonly entry: string;
   /** `adapter` is a real path. Throws DriverError. */
   prepare(adapter: string, progress: (text: string) => void): Promise<PreparedProgram>;
+}
+
+export const MAX_ADAPTER_BYTES = 10_000_000;
+
+/** The nodes work in the current folder, unless the adapter lies elsewhere. */
+export function projectOf(adapter: string): string {
+  const current = realpathSync('.');
+  return adapter.startsWith(current + sep) ? current : dirname(adapter);
 }
 
 interface ToolResult {

@@ -5,16 +5,16 @@
 
 import { realpathSync } from 'node:fs';
 import { extname } from 'node:path';
+import { joinWithAnd } from '../../../base/join-with-and.js';
 import { UsageError } from '../../../base/usage-error.js';
 import { isFile } from '../../../inputs/paths.js';
 import { readTextFile } from '../../../trace/files/encoding.js';
 import { GO } from './go.js';
-import type { PreparedProgram, ProgramLanguage } from './language.js';
+import { JAVA } from './java.js';
+import { type PreparedProgram, type ProgramLanguage, MAX_ADAPTER_BYTES } from './language.js';
 import { PYTHON } from './python.js';
 
-const LANGUAGES: readonly ProgramLanguage[] = [PYTHON, GO];
-
-const MAX_ADAPTER_BYTES = 10_000_000;
+const LANGUAGES: readonly ProgramLanguage[] = [PYTHON, GO, JAVA];
 
 const GUIDE =
   '"paxcheck init --template program" writes one, and docs/guides/programs.md explains it.';
@@ -31,13 +31,13 @@ export function prepareProgram(
   const language = LANGUAGES.find(({ extension }) => extension === extname(adapter).toLowerCase());
   if (language === undefined)
     throw new UsageError(
-      `The name ${adapter} does not end in ${LANGUAGES.map(({ extension }) => extension).join(' or ')}.`,
+      `The name ${adapter} ends in none of ${joinWithAnd(LANGUAGES.map(({ extension }) => extension))}.`,
       'For another language, connect the core of your program with "paxcheck init --template cluster".',
     );
   // The program itself would run outside the simulation, and could change real files.
   if (!readTextFile(adapter, MAX_ADAPTER_BYTES).includes(language.entry))
     throw new UsageError(
-      `${adapter} is no adapter, because it does not call ${language.entry}.`,
+      `${adapter} is no adapter, because it does not use ${language.entry}.`,
       `An adapter is a short file that starts your program. ${GUIDE}`,
     );
   return language.prepare(realpathSync(adapter), progress);

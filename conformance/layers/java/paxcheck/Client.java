@@ -1,0 +1,123 @@
+package paxcheck;
+
+import java.util.Map;
+
+/**
+ * Gives a node one request at a time, since retries would pile up proposers that duel. Only the
+ * operations of a store overlap.
+ */
+final class Client {
+  // If onRequest returns at once, the node may still be working. While its timers keep it busy, it
+  // has this long to decide, and twice as long after each request in vain.
+  private static final long FIRST_PATIENCE_MS = 5000;
+  private static final int MAX_DOUBLINGS = 8;
+
+  /** A node with so many unanswered operations gets another only once the patience ends. */
+  private static final int MAX_OPERATIONS = 4;
+
+  private final Runner runner;
+  private String waiting;
+  private int openCount;
+  private int doublings;
+  private long deadlineMs;
+
+  Client(Runner runner) {
+    this.runner = runner;
+  }
+
+  /** Only the latest request waits. */
+  void submit(Map<String, Object> request) {
+    if (openCount > 0 && waiting == null) {
+      Console.notify("a request waits, since an earlier one has not ended.");
+    }
+    Object value = request.get("value");
+    waiting = value instanceof String text ? text : Json.write(value);
+  }
+
+  /** Returns true if the node has got a request. */
+  boolean passOnRequest() {
+    Node.Handler handler = runner.node.onRequest;
+    if (waiting != null && handler == null && runner.hasStarted) {
+      runner.failures.limit("a request, since `start` has not set `node.onRequest`");
+    }
+    if (waiting == null || handler == null || openCount > 0 || runner.hasExited || isPatient()) {
+      return false;
+    }
+    String value = waiting;
+    long step = runner.host.machine.stepCount;
+    waiting = null;
+    openCount++;
+    bePatient(doublings++);
+    runner.launch(
+        () -> {
+          try {
+            handler.handle(value);
+          } finally {
+            openCount--;
+            if (runner.host.machine.stepCount > step) {
+              noteDecision();
+            }
+          }
+        },
+        true);
+    return true;
+  }
+
+  /** Ends the wait for the latest request. */
+  void noteDecision() {
+    deadlineMs = 0;
+    doublings = 0;
+  }
+
+  private void bePatient(int times) {
+    deadlineMs = runner.host.nowMs() + (FIRST_PATIENCE_MS << Math.min(times, MAX_DOUBLINGS));
+  }
+
+  /** A timer of the client's own would make a node that has given up look busy. */
+  private boolean isPatient() {
+    return runner.host.nowMs() < deadlineMs
+        && (runner.threads.alarms.ringsBefore(deadlineMs) || runner.tcp.awaitsAnswer());
+  }
+
+  void operate(Map<String, Object> request) {
+    int excess = openCount - MAX_OPERATIONS;
+    if (!runner.hasStarted || runner.hasExited || (excess >= 0 && isPatient())) {
+      runner.node.report("failed", "op", request.get("op"));
+      return;
+    }
+    openCount++;
+    bePatient(Math.max(0, excess + 1));
+    runner.launch(() -> perform(request), true);
+  }
+
+  private void perform(Map<String, Object> request) {
+    Store store = (Store) runner.program;
+    Node node = runner.node;
+    Object op = request.get("op");
+    String does = Json.get(request, "does");
+    String value = Json.get(request, "value");
+    try {
+      switch (does) {
+        case "read" -> {
+          Object found = store.get(node);
+          node.report(
+              "returned", "op", op, "value", Json.write(found).equals("\"\"") ? null : found);
+        }
+        case "write" -> {
+          store.put(node, value);
+          node.report("returned", "op", op);
+        }
+        default -> {
+          boolean isSet = store.compareAndSet(node, Json.get(request, "expected"), value);
+          node.report("returned", "op", op, "applied", isSet);
+        }
+      }
+    } catch (Exception error) {
+      boolean hasFailed = does.equals("read") || error instanceof Store.Failed;
+      node.report(hasFailed ? "failed" : "unknown", "op", op);
+      Console.notify("a " + does + " has ended with: " + error);
+    } finally {
+      openCount--;
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package paxcheck;
+
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One end of a connection between nodes, in the protocol that ../../README.md describes. */
+final class Connection extends Stream {
+  private static final int MAX_RETRIES = 4;
+
+  /** What the program has written in one step. `fields` are the ending, and then each write. */
+  private record Part(List<String> fields, Label label) {}
+
+  final String peer;
+  final String name;
+  final boolean isDialer;
+  boolean needsAnswer;
+
+  private final Runner runner;
+  private final List<byte[]> unsent = new ArrayList<>();
+  private final List<Part> unacknowledged = new ArrayList<>();
+  private final Map<Long, List<String>> early = new HashMap<>();
+  private final Labeller labeller = new Labeller();
+  private String unsentEnding = OPEN;
+  private long acknowledgedCount;
+  private long receivedCount;
+  private long reportedCount;
+  private int retryCount;
+
+  /** The part that has only an object stream's header. It travels as upkeep, like a connect. */
+  private Long headerPart;
+
+  Connection(
+      Runner runner,
+      String peer,
+      String name,
+      boolean isDialer,
+      InetSocketAddress local,
+      InetSocketAddress remote) {
+    super(local, remote);
+    this.runner = runner;
+    this.peer = peer;
+    this.name = name;
+    this.isDialer = isDialer;
+  }
+
+  @Override
+  void carry(byte[] data, String ending) {
+    if (isConnecting) {
+      breakOff(); // It was closed before the peer could know of it.
+      return;
+    }
+    if (data.length > 0) {
+      unsent.add(data);
+    }
+    unsentEnding = ending.isEmpty() ? unsentEnding : ending;
+    runner.tcp.toFlush.add(this);
+  }
+
+  void flush() {
+    var all = new ByteArrayOutputStream();
+    unsent.forEach(all::writeBytes);
+    byte[] data = all.toByteArray();
+    Label label = data.length > 0 ? labeller.label(data) : null;
+    List<String> fields = new ArrayList<>(List.of(unsentEnding));
+    if (headerPart == null && Arrays.equals(data, ObjectStreams.HEADER)) {
+      headerPart = acknowledgedCount + unacknowledged.size();
+      label = null;
+    } else {
+      unsent.forEach(write -> fields.add(Base64.getEncoder().encodeToString(write)));
+    }
+    unacknowledged.add(new Part(fields, label));
+    // A dialer retries until it is acknowledged, which also fetches a lost reply.
+    needsAnswer |= isDialer || receivedCount == reportedCount;
+    Label shown = label == null ? control(unsentEnding.isEmpty() ? "open" : "close") : label;
+    send("data", shown, List.of(unacknowledged.getLast()));
+    unsent.clear();
+    unsentEnding = OPEN;
+  }
+
+  void connect() {
+    isConnecting = true;
+    needsAnswer = true;
+    send("connect", control("connect"), List.of());
+  }
+
+  void establish() {
+    isConnecting = false;
+    needsAnswer = false;
+    retryCount = 0;
+    runner.tcp.knownListeners.add(peer + " " + remote.getPort());
+    runner.tcp.toFlush.add(this); // Even a silent connection must be accepted.
+  }
+
+  void reset() {
+    if (isDialer) {
+      runner.tcp.knownListeners.remove(peer + " " + remote.getPort());
+    }
+    breakOff();
+  }
+
+  void retry() {
+    if (++retryCount > MAX_RETRIES && !peer.equals(runner.host.id)) {
+      reset();
+    } else if (isConnecting) {
+      connect();
+    } else {
+      needsAnswer = true;
+      sendAgain("retry");
+    }
+  }
+
+  void acknowledge() {
+    needsAnswer |= !unacknowledged.isEmpty();
+    sendAgain("ack");
+  }
+
+  private void sendAgain(String kind) {
+    Label shown = control(kind);
+    var text = new StringBuilder(shown.text());
+    unacknowledged.stream()
+        .filter(part -> part.label() != null)
+        .forEach(part -> text.append(": ").append(part.label().text()));
+    send(kind, new Label(shown.kind(), text.toString()), unacknowledged);
+  }
+
+  private Label control(String kind) {
+    return Label.ofControl(kind, (isDialer ? remote : local).getPort());
+  }
+
+  private void send(String kind, Label label, List<Part> latest) {
+    reportedCount = receivedCount;
+    Map<String, Object> wire = Json.object("tcp", kind, "connection", name, "dials", isDialer);
+    wire.put("from", Addresses.encode(local));
+    wire.put("to", Addresses.encode(remote));
+    wire.put("ack", receivedCount);
+    wire.put("first", acknowledgedCount + unacknowledged.size() - latest.size());
+    wire.put("segments", latest.stream().map(Part::fields).toList());
+    if (headerPart != null) {
+      wire.put("header", headerPart);
+    }
+    runner.host.send(peer, label, wire);
+    runner.tcp.watched.add(this);
+  }
+
+  void receiveParts(Map<String, Object> wire) {
+    retryCount = 0;
+    for (; acknowledgedCount < Json.number(wire, "ack"); acknowledgedCount++) {
+      unacknowledged.removeFirst();
+    }
+    long number = Json.number(wire, "first");
+    for (List<String> fields : Json.<List<List<String>>>get(wire, "segments")) {
+      if (wire.containsKey("header") && number == Json.number(wire, "header")) {
+        fields.add(Base64.getEncoder().encodeToString(ObjectStreams.HEADER));
+      }
+      if (number >= receivedCount) {
+        early.put(number, fields);
+      }
+      number++;
+    }
+    for (; early.remove(receivedCount) instanceof List<String> fields; receivedCount++) {
+      fields.stream().skip(1).forEach(write -> receive(Base64.getDecoder().decode(write), OPEN));
+      receive(NO_DATA, fields.getFirst());
+    }
+    // The answer to a retry fills a gap.
+    needsAnswer = !early.isEmpty() || (needsAnswer && !unacknowledged.isEmpty());
+    runner.tcp.watched.add(this);
+  }
+
+  boolean isFinished() {
+    return isPeerGone() || (isClosed() && !needsAnswer);
+  }
+}

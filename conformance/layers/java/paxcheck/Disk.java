@@ -1,0 +1,209 @@
+package paxcheck;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A node's view of the files. Every path leads into its own folder. There, an *old* file, which
+ * existed before the test, appears as a symbolic link once its path is first used. A change removes
+ * that link first.
+ */
+final class Disk {
+  private static final Path PROJECT = Path.of("").toAbsolutePath();
+  private static final List<Path> READ_DIRECTLY =
+      List.of(
+          Path.of(System.getProperty("java.home")),
+          Path.of("/dev"),
+          Path.of("/proc"),
+          Path.of("/sys"));
+
+  interface Work<T> {
+    T run() throws IOException;
+  }
+
+  /** True while the layer itself uses files. */
+  private static boolean isBypassed;
+
+  private final Path root;
+  private final Set<Path> usedPaths = new HashSet<>();
+  private final Set<Path> readOldFiles = new TreeSet<>();
+  private final List<PathMatcher> hidden = new ArrayList<>();
+
+  Disk(Path root) {
+    this.root = root;
+  }
+
+  static boolean isBypassed() {
+    return isBypassed;
+  }
+
+  static <T> T bypassing(Work<T> work) {
+    boolean wasBypassed = isBypassed;
+    isBypassed = true;
+    try {
+      return work.run();
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    } finally {
+      isBypassed = wasBypassed;
+    }
+  }
+
+  /** Returns the path that the system gets in place of the program's. */
+  String locate(String name) {
+    if (isBypassed || name.isEmpty()) {
+      return name;
+    }
+    Runner.current.threads.stopIfOver();
+    Path path = seenPathOf(name);
+    boolean isDirect = READ_DIRECTLY.stream().anyMatch(path::startsWith);
+    return (isDirect ? path : bypassing(() -> reveal(path))).toString();
+  }
+
+  /** The program may have learned of its own folder, as a file's real path. */
+  private Path seenPathOf(String name) {
+    Path path = PROJECT.resolve(name).normalize();
+    return path.startsWith(root) ? path.getRoot().resolve(root.relativize(path)) : path;
+  }
+
+  private Path reveal(Path path) throws IOException {
+    Path own = root.resolve(path.getRoot().relativize(path));
+    if (!usedPaths.add(path)) {
+      return own;
+    }
+    boolean hasFolder = path.getParent() == null || Files.isDirectory(reveal(path.getParent()));
+    if (hasFolder && !isHidden(path) && !Files.exists(own, NOFOLLOW_LINKS)) {
+      if (Files.isDirectory(path)) {
+        Files.createDirectories(own);
+      } else if (Files.exists(path)) {
+        Files.createSymbolicLink(own, path);
+      }
+    }
+    return own;
+  }
+
+  private boolean isHidden(Path path) {
+    Path relative = PROJECT.relativize(path);
+    return path.startsWith(PROJECT)
+        && !path.equals(PROJECT)
+        && hidden.stream().anyMatch(pattern -> pattern.matches(relative));
+  }
+
+  /** Returns the old file that the program would reach under this name, or null. */
+  private Path findOldFile(String name) {
+    Path own = Path.of(locate(name));
+    boolean mayBeLink = !isBypassed && own.startsWith(root);
+    return bypassing(
+        () -> mayBeLink && Files.isSymbolicLink(own) ? Files.readSymbolicLink(own) : null);
+  }
+
+  void noteReading(String name) {
+    if (findOldFile(name) instanceof Path old) {
+      readOldFiles.add(old);
+    }
+  }
+
+  /** The path may be removed or replaced. */
+  void noteChange(String name) {
+    if (findOldFile(name) instanceof Path old && readOldFiles.contains(old)) {
+      throw refuse(old, "reads and changes");
+    }
+  }
+
+  /** An old file that the program has not read, such as a log, begins empty. */
+  void noteWriting(String name) {
+    noteChange(name);
+    if (findOldFile(name) != null) {
+      Path own = Path.of(locate(name));
+      bypassing(
+          () -> {
+            Files.delete(own);
+            return Files.createFile(own);
+          });
+    }
+  }
+
+  void noteListing(String name) {
+    Path folder = seenPathOf(name);
+    if (Path.of(locate(name)).startsWith(root) && !isBypassed) {
+      bypassing(
+          () -> {
+            for (Path child : listReal(folder)) {
+              reveal(child);
+            }
+            return null;
+          });
+    }
+  }
+
+  private static List<Path> listReal(Path folder) {
+    String[] names = folder.toFile().list();
+    return names == null
+        ? List.of()
+        : List.of(names).stream().sorted().map(folder::resolve).toList();
+  }
+
+  /** Call it when a node shows a decision that nobody has requested. */
+  void refuseOldState() {
+    if (!readOldFiles.isEmpty()) {
+      throw refuse(
+          readOldFiles.iterator().next(),
+          "reads before it shows a decision that nobody has requested");
+    }
+  }
+
+  private static Error refuse(Path old, String deed) {
+    Path shown = old.startsWith(PROJECT) ? PROJECT.relativize(old) : old;
+    return Runner.current.failures.limit(
+        "the file "
+            + shown
+            + ", which existed before the test, and which the program "
+            + deed
+            + ". If it holds the state of a real run, call `node.hide(\""
+            + shown
+            + "\")` in `start`."
+            + " To give each node its own copy, call `node.copy`");
+  }
+
+  void hide(String name) {
+    Path path = seenPathOf(name);
+    bypassing(() -> reveal(path.getParent()));
+    usedPaths.add(path);
+  }
+
+  void hideMatching(String pattern) {
+    hidden.add(FileSystems.getDefault().getPathMatcher("glob:" + pattern));
+  }
+
+  void copyTree(String name) {
+    copy(name);
+    bypassing(() -> listReal(seenPathOf(name))).forEach(child -> copyTree(child.toString()));
+  }
+
+  void copy(String name) {
+    if (findOldFile(name) instanceof Path old) {
+      Path own = Path.of(locate(name));
+      bypassing(
+          () -> {
+            Files.delete(own);
+            return Files.write(own, Files.readAllBytes(old));
+          });
+    }
+  }
+
+  /** The folder's name differs from run to run. */
+  String withoutFolder(String text) {
+    return text.replace(root.toString(), "");
+  }
+}

@@ -1,0 +1,143 @@
+package paxcheck;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.nio.file.FileSystemException;
+import java.rmi.NotBoundException;
+import java.rmi.RemoteException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Tells a program's own errors from lost calls, mistakes of the adapter, and limits of the layer.
+ */
+final class Failures {
+  private static final int MAX_FRAMES = 20;
+
+  /** Set once a connection has ended, or a wait for something has timed out. */
+  boolean mayHaveLostCall;
+
+  /** The program's own default handler, if it has set one. */
+  Thread.UncaughtExceptionHandler handler;
+
+  private final Runner runner;
+  private Map<String, Object> fatal;
+  private String uncaught;
+  private boolean hasHadUncaught;
+
+  Failures(Runner runner) {
+    this.runner = runner;
+  }
+
+  boolean isFatal() {
+    return fatal != null;
+  }
+
+  /** Ends the test without blame, even if the program catches the error that this returns. */
+  Error limit(String what) {
+    if (fatal == null) {
+      fatal = describeLimit(what, Thread.currentThread().getStackTrace());
+    }
+    return new Error(what);
+  }
+
+  static Map<String, Object> describeLimit(String what, StackTraceElement[] stack) {
+    String message = "The host cannot control " + what + "." + formatFrames(stack);
+    return Json.object("message", message, "hostLimit", true);
+  }
+
+  /** An uncaught exception ends its thread. It fails the test, unless a lost call explains it. */
+  void judge(Throwable error) {
+    if (runner.threads.isOver || isFatal()) {
+      return;
+    }
+    List<Throwable> causes = causesOf(error);
+    if (causes.stream()
+        .anyMatch(cause -> cause.getClass().getName().endsWith(".HeadlessException"))) {
+      fatal =
+          describeLimit(
+              "a window. Let the adapter start the node without one", error.getStackTrace());
+    } else if (causes.stream().noneMatch(this::isLostCall)) {
+      reportUncaught(format(error));
+    }
+    System.err.println("A thread has died of " + format(error));
+  }
+
+  private boolean isLostCall(Throwable error) {
+    return switch (error) {
+      case FileNotFoundException _, FileSystemException _, NotSerializableException _ -> false;
+      // A peer whose own call is lost may reply with an error.
+      case RemoteException _, NotBoundException _, InterruptedException _ ->
+          !runner.host.isAtFirstStart();
+      case IOException _, TimeoutException _ -> mayHaveLostCall;
+      default -> false;
+    };
+  }
+
+  /** A watcher must go on. It may miss a connection, or what a dead thread never set. */
+  void judgeWatcher(Exception error) {
+    if (!(error instanceof IOException) && !hasHadUncaught && !isFatal()) {
+      fatal = Json.object("message", format(error));
+    }
+  }
+
+  void noteExit(int status) {
+    Console.notify("the program has exited with " + status + ".");
+    if (status != 0) {
+      reportUncaught(
+          "the program exits with status "
+              + status
+              + " after printing: "
+              + runner.console.lastLine
+              + formatFrames(Thread.currentThread().getStackTrace()));
+    }
+  }
+
+  private void reportUncaught(String text) {
+    uncaught = uncaught == null ? text : uncaught;
+    hasHadUncaught = true;
+  }
+
+  /** Returns the answer to a step, given its output. */
+  Map<String, Object> complete(Map<String, Object> output) {
+    if (isFatal()) {
+      return Json.object("error", fatal);
+    }
+    if (uncaught != null) {
+      output.put("uncaught", uncaught);
+      uncaught = null;
+    }
+    return output;
+  }
+
+  static List<Throwable> causesOf(Throwable error) {
+    List<Throwable> causes = new ArrayList<>();
+    for (Throwable cause = error;
+        cause != null && !causes.contains(cause);
+        cause = cause.getCause()) {
+      causes.add(cause);
+    }
+    return causes;
+  }
+
+  private String format(Throwable error) {
+    List<String> parts =
+        causesOf(error).stream().map(cause -> cause + formatFrames(cause.getStackTrace())).toList();
+    return runner.disk.withoutFolder(String.join("\nCaused by: ", parts));
+  }
+
+  /** Keeps only the program's own frames. */
+  private static String formatFrames(StackTraceElement[] stack) {
+    var text = new StringBuilder();
+    int count = 0;
+    for (StackTraceElement frame : stack) {
+      if (Loader.owns(frame) && count++ < MAX_FRAMES) {
+        text.append("\n  at ").append(frame.toString().replace(Loader.NAME + "//", ""));
+      }
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,139 @@
+package paxcheck;
+
+import java.io.File;
+import java.io.FileDescriptor;
+import java.nio.file.Path;
+import paxcheck.Patcher.Filters;
+import paxcheck.Patcher.Replaces;
+
+/** Shows each path to the node's {@link Disk} before the system gets it. */
+public final class FileHooks {
+  private static final String IO = "java.io.UnixFileSystem.";
+  private static final String NIO = "sun.nio.fs.UnixNativeDispatcher.";
+  private static final String PROVIDER = "sun.nio.fs.UnixFileSystemProvider";
+
+  private static final int RANDOM_ACCESS_READ_ONLY = 1;
+  private static final int ACCESS_MODES = 3;
+  private static final int READ_ONLY = 0;
+  private static final int WRITE_ONLY = 1;
+
+  private FileHooks() {}
+
+  private static Disk disk() {
+    return Runner.current.disk;
+  }
+
+  private static String opening(String name, boolean reads, boolean writes) {
+    if (reads) {
+      disk().noteReading(name);
+    }
+    if (writes) {
+      disk().noteWriting(name);
+    }
+    return disk().locate(name);
+  }
+
+  @Filters("java.io.FileInputStream.open")
+  public static String reading(String name) {
+    return opening(name, true, false);
+  }
+
+  @Filters("java.io.FileOutputStream.open")
+  public static String writing(String name) {
+    return opening(name, false, true);
+  }
+
+  @Filters("java.io.RandomAccessFile.open")
+  public static String accessing(String name, int mode) {
+    return opening(name, true, mode != RANDOM_ACCESS_READ_ONLY);
+  }
+
+  @Filters(IO + "createFileExclusively")
+  public static String creating(String name) {
+    return disk().locate(name);
+  }
+
+  @Filters({
+    IO + "getBooleanAttributes",
+    IO + "hasBooleanAttributes",
+    IO + "checkAccess",
+    IO + "getLastModifiedTime",
+    IO + "getLength",
+    IO + "createDirectory"
+  })
+  public static File inspecting(File file) {
+    return new File(disk().locate(file.getPath()));
+  }
+
+  @Filters({IO + "delete", IO + "rename"})
+  public static File changing(File file) {
+    disk().noteChange(file.getPath());
+    return inspecting(file);
+  }
+
+  @Filters(IO + "list")
+  public static File listing(File folder) {
+    disk().noteListing(folder.getPath());
+    return inspecting(folder);
+  }
+
+  /** A change of attributes would reach an old file through its link. */
+  @Filters({IO + "setPermission", IO + "setLastModifiedTime", IO + "setReadOnly"})
+  public static File marking(File file) {
+    disk().copy(file.getPath());
+    return inspecting(file);
+  }
+
+  /** Every path of java.nio.file passes through here, after any of the hooks below. */
+  @Filters(NIO + "copyToNativeBuffer")
+  public static Path inspecting(Path path) {
+    return Path.of(disk().locate(path.toString()));
+  }
+
+  @Filters(NIO + "open")
+  public static Path opening(Path path, int flags) {
+    int mode = flags & ACCESS_MODES;
+    opening(path.toString(), mode != WRITE_ONLY, mode != READ_ONLY);
+    return path;
+  }
+
+  @Filters({NIO + "unlink", NIO + "rename"})
+  public static Path changing(Path path) {
+    disk().noteChange(path.toString());
+    return path;
+  }
+
+  @Filters({PROVIDER + ".newDirectoryStream", NIO + "rmdir"})
+  public static Path listing(Path folder) {
+    disk().noteListing(folder.toString());
+    return folder;
+  }
+
+  @Filters({NIO + "chmod", NIO + "chown", NIO + "utimensat"})
+  public static Path marking(Path path) {
+    disk().copy(path.toString());
+    return path;
+  }
+
+  @Filters({PROVIDER + ".createSymbolicLink", PROVIDER + ".createLink"})
+  public static void linking() {
+    if (!Disk.isBypassed()) {
+      throw Runner.current.failures.limit(
+          "a link, through which the program could change your files. Write a plain file instead");
+    }
+  }
+
+  /** All nodes share one process, whose locks would conflict. */
+  @Replaces("sun.nio.ch.FileLockTable")
+  public static void add(Object table, Object lock) {}
+
+  @Replaces("sun.nio.ch.FileLockTable")
+  public static void remove(Object table, Object lock) {}
+
+  /** A crash keeps all that was written, so a sync would only take time. */
+  @Replaces("java.io.FileDescriptor")
+  public static void sync(FileDescriptor file) {}
+
+  @Replaces("sun.nio.ch.FileChannelImpl")
+  public static void force(Object channel, boolean withMetadata) {}
+}

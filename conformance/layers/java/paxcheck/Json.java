@@ -1,0 +1,183 @@
+package paxcheck;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+
+/** Reads paxcheck's commands, and writes any value. The user has only a JDK, which has no JSON. */
+final class Json {
+  /** JSON that has been written already. */
+  record Text(String json) {}
+
+  private static final int MAX_DEPTH = 30;
+
+  private final String text;
+  private int position;
+
+  private Json(String text) {
+    this.text = text;
+  }
+
+  /** Builds an object from alternating names and values, and keeps their order. */
+  static Map<String, Object> object(Object... fields) {
+    Map<String, Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < fields.length; i += 2) {
+      object.put((String) fields[i], fields[i + 1]);
+    }
+    return object;
+  }
+
+  @SuppressWarnings("unchecked")
+  static <T> T get(Map<String, ?> object, String name) {
+    return (T) object.get(name);
+  }
+
+  static long number(Map<String, ?> object, String name) {
+    return ((Number) object.get(name)).longValue();
+  }
+
+  /** The line must be valid, and have no spaces between its tokens, as paxcheck writes it. */
+  @SuppressWarnings("unchecked")
+  static Map<String, Object> read(String line) {
+    return (Map<String, Object>) new Json(line).readValue();
+  }
+
+  private boolean skips(char wanted) {
+    boolean isThere = text.charAt(position) == wanted;
+    position += isThere ? 1 : 0;
+    return isThere;
+  }
+
+  private Object readValue() {
+    if (skips('{')) {
+      Map<String, Object> object = new LinkedHashMap<>();
+      for (; !skips('}'); skips(',')) {
+        String name = (String) readValue();
+        skips(':');
+        object.put(name, readValue());
+      }
+      return object;
+    }
+    if (skips('[')) {
+      List<Object> list = new ArrayList<>();
+      for (; !skips(']'); skips(',')) {
+        list.add(readValue());
+      }
+      return list;
+    }
+    return skips('"') ? readString() : readWord();
+  }
+
+  private String readString() {
+    var string = new StringBuilder();
+    while (!skips('"')) {
+      if (!skips('\\')) {
+        string.append(text.charAt(position++));
+      } else if (skips('u')) {
+        string.append((char) Integer.parseInt(text, position, position + 4, 16));
+        position += 4;
+      } else {
+        string.append("\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(text.charAt(position++))));
+      }
+    }
+    return string.toString();
+  }
+
+  private Object readWord() {
+    int start = position;
+    while (",]}".indexOf(text.charAt(position)) < 0) {
+      position++;
+    }
+    String word = text.substring(start, position);
+    return switch (word) {
+      case "null" -> null;
+      case "true", "false" -> Boolean.valueOf(word);
+      default -> Double.valueOf(word);
+    };
+  }
+
+  /** Writes an object of the program by its fields, and any other that JSON lacks as its text. */
+  static String write(Object value) {
+    var out = new StringBuilder();
+    write(value, out, MAX_DEPTH);
+    return out.toString();
+  }
+
+  private static void write(Object value, StringBuilder out, int depth) {
+    if (depth == 0) {
+      throw new IllegalArgumentException("A reported value refers to itself. Report a part of it.");
+    }
+    switch (value) {
+      case null -> out.append("null");
+      case Text written -> out.append(written.json());
+      case Boolean _, Number _ -> out.append(value);
+      case Enum<?> constant -> writeString(constant.name(), out);
+      case byte[] bytes -> writeString(new String(bytes, UTF_8), out);
+      case AtomicReference<?> reference -> write(reference.get(), out, depth);
+      case Map<?, ?> map -> writeObject(map, out, depth);
+      case Iterable<?> items -> writeList(items, out, depth);
+      case Object array when array.getClass().isArray() -> writeList(itemsOf(array), out, depth);
+      case Object own when Loader.owns(own.getClass()) -> writeObject(fieldsOf(own), out, depth);
+      default -> writeString(value.toString(), out);
+    }
+  }
+
+  private static void writeObject(Map<?, ?> map, StringBuilder out, int depth) {
+    int start = out.append('{').length();
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      writeString(String.valueOf(entry.getKey()), out.append(out.length() > start ? "," : ""));
+      write(entry.getValue(), out.append(':'), depth - 1);
+    }
+    out.append('}');
+  }
+
+  private static void writeList(Iterable<?> items, StringBuilder out, int depth) {
+    int start = out.append('[').length();
+    for (Object item : items) {
+      write(item, out.append(out.length() > start ? "," : ""), depth - 1);
+    }
+    out.append(']');
+  }
+
+  private static void writeString(String string, StringBuilder out) {
+    out.append('"');
+    for (int i = 0; i < string.length(); i++) {
+      char next = string.charAt(i);
+      if (next < ' ' || next > '~') {
+        out.append("\\u").append(Integer.toHexString(0x10000 | next), 1, 5);
+      } else {
+        out.append(next == '"' || next == '\\' ? "\\" : "").append(next);
+      }
+    }
+    out.append('"');
+  }
+
+  private static List<Object> itemsOf(Object array) {
+    return IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)).toList();
+  }
+
+  private static Map<String, Object> fieldsOf(Object object) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (Class<?> type = object.getClass(); Loader.owns(type); type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        boolean isData = (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0;
+        if (isData && !field.isSynthetic() && field.trySetAccessible()) {
+          try {
+            fields.put(field.getName(), field.get(object));
+          } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+          }
+        }
+      }
+    }
+    return fields;
+  }
+}

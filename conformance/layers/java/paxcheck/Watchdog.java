@@ -1,0 +1,77 @@
+package paxcheck;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.Map;
+
+/** Ends a step that does not end. It goes by processor time, because the machine may be busy. */
+final class Watchdog {
+  interface Answers {
+    void answer(long id, Map<String, Object> fields) throws IOException;
+  }
+
+  private static final long CHECK_MS = 1000;
+
+  /** A first step loads the program's libraries, with a JVM that is still cold. */
+  private static final long MAX_CPU_NANOS = 5_000_000_000L;
+
+  private static final int MAX_IDLE_CHECKS = 15;
+  private static final long NONE = -1;
+
+  private final Thread carrier = Thread.currentThread();
+  private volatile long commandId = NONE;
+
+  Watchdog(Answers answers) {
+    Thread.ofPlatform().daemon().start(() -> watch(answers));
+  }
+
+  void begin(long id) {
+    commandId = id;
+  }
+
+  void end() {
+    commandId = NONE;
+  }
+
+  private void watch(Answers answers) {
+    try {
+      long id = awaitLongStep();
+      Threads.Fiber running = Runner.current.threads.running;
+      String what = "a thread that computes for seconds, or waits outside the simulation";
+      StackTraceElement[] stack = (running == null ? carrier : running.virtual).getStackTrace();
+      answers.answer(id, Json.object("error", Failures.describeLimit(what, stack)));
+    } catch (IOException | InterruptedException error) {
+      error.printStackTrace();
+    }
+    Runtime.getRuntime().halt(0);
+  }
+
+  private long awaitLongStep() throws InterruptedException {
+    for (; ; ) {
+      long id = commandId;
+      Thread.sleep(CHECK_MS);
+      if (id != NONE && id == commandId && neverEnds(id)) {
+        return id;
+      }
+    }
+  }
+
+  private boolean neverEnds(long id) throws InterruptedException {
+    long first = readCpuNanos();
+    long latest = first;
+    for (int idleChecks = 0; latest - first < MAX_CPU_NANOS && idleChecks < MAX_IDLE_CHECKS; ) {
+      Thread.sleep(CHECK_MS);
+      if (id != commandId) {
+        return false;
+      }
+      long earlier = latest;
+      latest = readCpuNanos();
+      idleChecks = latest == earlier ? idleChecks + 1 : 0;
+    }
+    return true;
+  }
+
+  private long readCpuNanos() {
+    return ManagementFactory.getThreadMXBean().getThreadCpuTime(carrier.threadId());
+  }
+}
