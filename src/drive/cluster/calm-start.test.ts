@@ -94,7 +94,7 @@ const drive = (habits: Habits, options: DriveClusterOptions = {}) =>
 describe('a calm start', () => {
   test.each([
     ['dies', /one may die of "cannot join"/],
-    ['gives up', /did not recover in \d+ check/],
+    ['gives up', /may never recover/],
   ] as const)('lets a program pass that %s if it cannot join', async (unwelcome, advice) => {
     const { verdict, summary, next, reached } = await drive({ unwelcome });
     expect([verdict, Object.keys(reached.runsByClusterSize)]).toEqual([
@@ -142,6 +142,16 @@ describe('a calm start', () => {
     const options = { program: { buildWarnings: [] }, nodes: 3, runs: 0, shrinkRuns: 0 };
     const { findings } = await driveClusterModule({ ...module, createNode }, 'program', options);
     expect(findings[0]!.calmMs! > 15_000).toBe(isLonger);
+  });
+
+  test('is not said to be needed because a recovery is slow', async () => {
+    const { verdict, summary } = await drive({ unwelcome: 'serves' }, { nodes: 3, quietSteps: 5 });
+    expect([verdict, summary.includes('calm')]).toEqual(['conforms', false]);
+  });
+
+  test('is said to be needed by nodes that stay busy in vain', async () => {
+    const { verdict, summary } = await drive({ unwelcome: 'retries' });
+    expect([verdict, summary.includes('calm')]).toEqual(['conforms', true]);
   });
 
   test('hides no disagreement, and is saved with its schedule', async () => {

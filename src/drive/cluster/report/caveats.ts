@@ -1,6 +1,6 @@
 /** What limits a pass enough to stand in its headline. */
 
-import { count, plural } from '../../../base/base.js';
+import { count } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { Terms } from '../../terms.js';
 import type { ClusterHarness } from '../harness.js';
@@ -20,14 +20,13 @@ export function listCaveats({
   const { hidesValues, witnesses, variesWithSettings, joining } = traits;
   const terms = new Terms(hosts.hello);
   const caveats: Caveat[] = [];
-  const unformedRuns = reached.unjudgedChecks?.start ?? 0;
-  if (joining?.fatalError !== undefined || unformedRuns > 0)
+  if (joining?.fatalError !== undefined || reached.unjudgedChecks?.start !== undefined)
     caveats.push({
       headline: 'the program needs a calm start',
       advice:
         'After faults while the nodes join each other, ' +
         (joining?.fatalError === undefined
-          ? `the cluster did not recover in ${plural(unformedRuns, 'check')}`
+          ? 'the cluster may never recover'
           : `one may die of "${joining.fatalError}"`) +
         '. Such runs were judged only for safety. If a node joins only once, let it ask each peer until it succeeds.',
     });

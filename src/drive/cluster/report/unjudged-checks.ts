@@ -10,8 +10,14 @@ const UNTESTED: Readonly<Record<UnjudgedReason, string>> = {
   size: 'liveness in some runs (they grew too large before the cluster had recovered)',
 };
 
-export const listUnjudgedChecks = ({ unjudgedChecks = {} }: ClusterCoverage): string[] =>
-  Object.entries(UNTESTED).flatMap(([reason, text]) => (reason in unjudgedChecks ? text : []));
+/** No stall counts in a run with early faults, whether or not it has been confirmed. */
+export const listUnjudgedChecks = (
+  { unjudgedChecks = {} }: ClusterCoverage,
+  hasCalmStart: boolean,
+): string[] =>
+  Object.entries(UNTESTED).flatMap(([reason, text]) =>
+    reason in unjudgedChecks || (reason === 'start' && hasCalmStart) ? text : [],
+  );
 
 /** What a replay says if it ends in an excused stall. */
 export const EXCUSED_REPLAY: Readonly<Record<Excuse, { reason: string; advice: string }>> = {

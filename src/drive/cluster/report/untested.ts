@@ -73,7 +73,7 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
     ...listUncheckedReads(hello, reached),
     ...listUncheckedLiveness(results),
     ...(driveProfileOf(hello).isSingleDecree ? [] : [LOST_REQUESTS]),
-    ...listUnjudgedChecks(reached),
+    ...listUnjudgedChecks(reached, harness.traits.joining !== undefined),
     ...(replayed?.run.checks?.some(({ kind }) => kind === 'not run')
       ? [
           "a liveness check of the schedule (its outage could not be prepared, or the nodes' clocks ran out)",

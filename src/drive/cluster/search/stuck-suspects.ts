@@ -1,6 +1,7 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 
 import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
+import { hasEarlyFaults } from '../calm-start.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { LivenessProperty } from '../liveness/property.js';
 import { addLimitsOfCheck } from '../statistics.js';
@@ -22,9 +23,12 @@ export interface SuspectedStalls {
 
 /** Bounds the memory of a very long search. */
 const MAX_SUSPECTS = 2000;
+const MAX_EARLY_SUSPECTS = 10;
 
 export class StuckSuspects {
   private pending: Suspect[] = [];
+  /** Those with faults in their start cannot fail the test, and only show that it must be calm. */
+  private readonly early: Suspect[] = [];
   /** One stuck run is enough for the report, unless another is worse. */
   private worstRank = -Infinity;
 
@@ -69,12 +73,24 @@ export class StuckSuspects {
     const { rank } = stuckNode.property;
     if (this.covers(stuckNode.property)) return isSuspect;
     const schedule = { ...this.harness.scheduleOf(cluster), actions };
-    if (isSuspect) this.pending.push({ schedule, rank, setup: cluster.setup, simulatedRun });
+    const suspect = { schedule, rank, setup: cluster.setup, simulatedRun };
+    if (isSuspect) (hasEarlyFaults(cluster) ? this.early : this.pending).push(suspect);
     else {
       this.worstRank = rank;
-      this.pending = this.pending.filter((suspect) => suspect.rank > rank);
+      this.pending = this.pending.filter((other) => other.rank > rank);
     }
+    this.early.splice(MAX_EARLY_SUSPECTS);
     return isSuspect;
+  }
+
+  /** Returns the suspects to check next, which are early ones only while nothing else is known. */
+  private get next(): Suspect[] {
+    const isSettled = this.hasStuckRun || this.harness.reached.unjudgedChecks?.start !== undefined;
+    return this.hasPending || isSettled ? this.pending : this.early;
+  }
+
+  get hasNext(): boolean {
+    return this.next.length > 0;
   }
 
   /**
@@ -84,7 +100,7 @@ export class StuckSuspects {
   async checkNext(
     timeShare: number,
   ): Promise<{ run: ClusterRun; simulatedRun: number | undefined }> {
-    const { harness, pending } = this;
+    const { harness, next: pending } = this;
     const { schedule, setup, simulatedRun } = pending[0]!;
     this.progress(`checking whether a busy cluster is stuck, in up to ${pending.length} more runs`);
     const run = await harness.run(schedule.actions, 'consensus', true, setup, timeShare);
