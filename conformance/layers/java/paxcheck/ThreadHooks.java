@@ -16,6 +16,7 @@ public final class ThreadHooks {
   private static final String THREAD = "java.lang.Thread";
   private static final String VIRTUAL = "java.lang.VirtualThread";
   private static final String POOL = "java.util.concurrent.ForkJoinPool";
+  private static final int MAX_ID = 500_000;
 
   private ThreadHooks() {}
 
@@ -57,8 +58,10 @@ public final class ThreadHooks {
   }
 
   @Replaces(THREAD)
-  public static long getId(Thread thread) {
-    return threads().fiberOf(thread).shown.hashCode() >>> 12;
+  public static long threadId(Thread thread) {
+    Threads.Fiber fiber = threads().fiberOf(thread);
+    fiber.id = fiber.id == 0 ? Runner.current.chance.of("Thread").nextInt(1, MAX_ID) : fiber.id;
+    return fiber.id;
   }
 
   @Replaces(THREAD)
