@@ -6,6 +6,7 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../../src/base/base.js';
+import { findJdk } from '../../../src/cli/drive/program/jdk.js';
 import { prepareProgram } from '../../../src/cli/drive/program/program.js';
 import type { ClusterReport } from '../../../src/drive/drive.js';
 import { REPO_ROOT, createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
@@ -61,6 +62,27 @@ const LANGUAGES: readonly Language[] = [
       cpSync(join(SUBJECTS, `go/adapters/${subject}.go`), adapter);
       return adapter;
     },
+  },
+  {
+    name: 'java',
+    findMissing: () => missingPrograms({ mvn: 'maven' }),
+    async buildStarter(project) {
+      const folder = join(project, 'paxos-cluster');
+      const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+      await runTool(folder, 'mvn', ['--batch-mode', '--quiet', 'compile', copy]);
+      const classPath = `${folder}/target/classes:${folder}/target/dependency/*`;
+      return [
+        join(findJdk(), 'bin/java'),
+        '-XX:TieredStopAtLevel=1',
+        '-cp',
+        classPath,
+        'paxoscluster.PaxosNode',
+      ];
+    },
+    sampleAdapter: 'paxos-program/PaxosAdapter.java',
+    subjects: ['java_objects', 'java_rmi'],
+    placeSubject: (subject) =>
+      join(SUBJECTS, 'java/subjects', subject.replace('_', '-'), 'Adapter.java'),
   },
 ];
 

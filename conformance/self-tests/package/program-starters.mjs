@@ -1,4 +1,4 @@
-// Follows the guide to testing a program, in Python and Go, with a read-only copy of an installation.
+// Follows the guide to testing a program, in each language, with a read-only copy of an installation.
 // The sample must pass a short test. With --full, the generated test must also find a planted bug,
 // replay its schedule, and pass without it.
 // Arguments: NODE_MODULES [--full]
@@ -39,6 +39,18 @@ const LANGUAGES = [
     schedulesParent: 'paxosprogram',
     bug: `-\t\t\thighest, args.Value = promise.Vote.Ballot, promise.Vote.Value
 +\t\t\thighest = promise.Vote.Ballot
+`,
+  },
+  {
+    name: 'java',
+    requires: 'javac -version',
+    setup: 'true',
+    guideCommand: /^(npx paxcheck drive .*)Adapter\.java$/m,
+    adapter: 'paxos-program/PaxosAdapter.java',
+    sample: 'paxos-program/SampleNode.java',
+    schedulesParent: '.',
+    bug: `-      Message proposal = new Message(Type.ACCEPT, ballot, latest.value());
++      Message proposal = new Message(Type.ACCEPT, ballot, ownValue);
 `,
   },
 ];

@@ -7,4 +7,6 @@ export const PLANTED_BUGS = {
   go_rpc: ['anyvote', 'raise'],
   go_store: ['local', 'deposed', 'early', 'twice', 'forget'],
   raft_store: ['local'],
+  java_objects: ['unsaved', 'stale'],
+  java_rmi: ['promise', 'anyvote'],
 } as const;

@@ -64,7 +64,8 @@ export async function chooseLanguage(
       `The project in ${resolve(folder)} is written in ${language}, which init does not support.`,
       `${adviceWithoutTemplate(language, kind)} Or pass one of these to --language: ${supportedLanguages}.`,
     );
-  requireBuildFolder(folder, language);
+  // paxcheck builds a program itself.
+  if (kind !== 'program' || language !== 'java') requireBuildFolder(folder, language);
   if (canPrompt && language === 'javascript' && !languagesOfSources(folder).includes(language))
     print(
       `Using javascript because the folder has a package.json. To choose another language, pass --language (${supportedLanguages}).\n`,

@@ -52,8 +52,8 @@ const GITHUB_TOOLS: Readonly<Record<string, (project: Project) => string>> = {
     (project.starter.goToolchain === undefined
       ? `          go-version-file: ${yamlScalar(goModPath(project))}\n`
       : '          go-version: stable\n'),
-  java: () =>
-    "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
+  java: ({ starter: { jdk = '21' } }) =>
+    `      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '${jdk}' }\n`,
 };
 
 const aptInstall = (packages: string): string =>
@@ -185,7 +185,9 @@ export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => strin
     (job.savesSchedule ? GITHUB_UPLOAD : ''),
   gitlab: (job) =>
     gitlabJob(job.name, NODE_IMAGE, [
-      ...(GITLAB_TOOLS[job.language] ?? []),
+      ...(job.starter.jdk
+        ? [aptInstall(`openjdk-${job.starter.jdk}-jdk-headless`)]
+        : (GITLAB_TOOLS[job.language] ?? [])),
       ...selectGoToolchain(job.starter),
       ...enterProject(job),
       ...jobCommands(job, '--strict'),

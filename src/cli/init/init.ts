@@ -38,7 +38,7 @@ const HELP: HelpPage = {
     ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
     ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
     ['Add a sample node and a test that injects faults', 'paxcheck init --template cluster'],
-    ['Test a Python or Go program with its sockets', 'paxcheck init --template program'],
+    ['Test a Python, Go or Java program with its sockets', 'paxcheck init --template program'],
     ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -61,7 +61,7 @@ const HELP: HelpPage = {
     'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
     'The "program" template is an adapter, a sample and a test for "paxcheck drive --program", ' +
-      'which runs a Python or Go program unedited in that simulator. It needs Linux or macOS.',
+      'which runs a Python, Go or Java program unedited in that simulator. It needs Linux or macOS.',
     'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
       'it, delete that file and run init again.',
     '--ci github adds a file to .github/workflows, and --ci gitlab prints a job. With the "logs" ' +

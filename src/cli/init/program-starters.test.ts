@@ -61,6 +61,18 @@ describe.each([
   });
 });
 
+it('gives a Java program without a build tool its test, and CI the JDK that it needs', async () => {
+  const dir = createProject({ 'Server.java': '' });
+  const { written, setup, next, gitlab } = await initProject({ ...PROGRAM, dir, ci: 'gitlab' });
+  expect(written).toContain(join(dir, 'paxos-program/PaxosAdapter.java'));
+  expect(setup.at(-1)).toBe('The test needs JDK 25.');
+  expect(next.at(-1)).toContain('java paxos-program/ProgramTest.java');
+  expect(gitlab).toMatch(/trixie.*openjdk-25/s);
+  await initProject({ ...PROGRAM, dir, ci: 'github' });
+  const workflow = join(dir, '.github/workflows/paxos-program.yml');
+  expect(readFileSync(workflow, 'utf8')).toContain("java-version: '25'");
+});
+
 it('asks for no newer go.mod to test a program', async () => {
   const dir = createProject({ 'go.mod': 'module m\ngo 1.12\n' });
   const { setup } = await initProject({ ...PROGRAM, dir });
@@ -69,7 +81,7 @@ it('asks for no newer go.mod to test a program', async () => {
 
 it.each([
   [{ language: 'python', platform: 'win32' }, 'needs Linux or macOS'],
-  [{ language: 'c', platform: 'linux' }, 'It exists for python, go'],
+  [{ language: 'c', platform: 'linux' }, 'It exists for python, go, java'],
 ])('refuses the test of a program for %j', async (options, message) => {
   await expect(
     initProject({ ...options, dir: createProject({}), what: 'program' }),

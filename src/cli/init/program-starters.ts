@@ -1,6 +1,7 @@
 /** The tests of whole programs. Their simulated sockets stay in the package, in conformance/layers. */
 
 import { posix } from 'node:path';
+import { JDK_RELEASE } from '../drive/program/jdk.js';
 import { packagePath } from '../terminal/shipped.js';
 import { filesUnder } from './cluster-starters.js';
 import { hasAnyFile } from './project.js';
@@ -71,4 +72,14 @@ export const goProgram = (folder: string): Starter => ({
   goToolchain: 'go1.26.0',
   firstCommand: 'paxcheck drive --program paxosprogram/sample/adapter.go',
   run: ['go test -C paxosprogram -v -count=1 -timeout=0 .'],
+});
+
+export const javaProgram = (folder: string): Starter => ({
+  files: filesUnder('starters/program/java'),
+  setup: [
+    `Your editor finds the package paxcheck if you add the source folder ${locateShipped('conformance/layers/java', folder)}.`,
+  ],
+  jdk: JDK_RELEASE,
+  firstCommand: 'paxcheck drive --program paxos-program/PaxosAdapter.java',
+  run: ['java paxos-program/ProgramTest.java'],
 });

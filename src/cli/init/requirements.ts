@@ -1,15 +1,18 @@
 /** The oldest version of each language that the templates support. */
 
+import { JDK_RELEASE } from '../drive/program/jdk.js';
 import type { TemplateKind } from './languages.js';
 import { goModuleOf, readProjectFile } from './project.js';
 
 type OldestVersions = { readonly usual: string } & Partial<Record<TemplateKind, string>>;
 
+const EXACT_JDK = `JDK ${JDK_RELEASE}`;
+
 const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
   python: { usual: 'Python 3.9' },
   go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25', program: 'Go 1.26' },
   rust: { usual: 'Rust 1.82' },
-  java: { usual: 'Java 17' },
+  java: { usual: 'Java 17', program: EXACT_JDK },
   typescript: { usual: 'Node 20.19' },
   javascript: { usual: 'Node 20.19' },
   c: { usual: 'a POSIX system (WSL on Windows) with C99' },
@@ -34,8 +37,9 @@ function goModAdvice(kind: TemplateKind, folder: string): string[] {
 
 export function requirementsOf(language: string, kind: TemplateKind, folder: string): string[] {
   const versions = OLDEST_VERSIONS[language]!;
+  const version = versions[kind] ?? versions.usual;
   return [
-    `The test needs ${versions[kind] ?? versions.usual} or later.`,
+    `The test needs ${version}${version === EXACT_JDK ? '' : ' or later'}.`,
     ...(language === 'go' ? goModAdvice(kind, folder) : []),
   ];
 }

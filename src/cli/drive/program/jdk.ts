@@ -5,10 +5,10 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { DriverError } from '../../../drive/drive.js';
 
-const RELEASE = '25';
+export const JDK_RELEASE = '25';
 
 const ADVICE =
-  `Install JDK ${RELEASE}, for example from adoptium.net, and set JAVA_HOME to it. ` +
+  `Install JDK ${JDK_RELEASE}, for example from adoptium.net, and set JAVA_HOME to it. ` +
   'Your program may still be compiled for any Java from 8 on.';
 
 const USUAL_FOLDERS = [
@@ -41,12 +41,12 @@ const releaseOf = (home: string): string =>
 /** Returns the JDK's folder. Throws DriverError. */
 export function findJdk(environment = process.env, folders = USUAL_FOLDERS): string {
   const homes = listHomes(environment, folders);
-  const found = homes.find((home) => releaseOf(home) === RELEASE);
+  const found = homes.find((home) => releaseOf(home) === JDK_RELEASE);
   if (found !== undefined) return found;
   const others = [...new Set(homes.map(releaseOf))].join(', ');
   throw new DriverError(
     'ADAPTER_NOT_FOUND',
-    `Testing a Java program needs JDK ${RELEASE}, but ${others ? `this machine has only ${others}` : 'no JDK was found'}`,
+    `Testing a Java program needs JDK ${JDK_RELEASE}, but ${others ? `this machine has only ${others}` : 'no JDK was found'}`,
     {},
     ADVICE,
   );

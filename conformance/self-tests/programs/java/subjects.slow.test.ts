@@ -1,0 +1,43 @@
+// Two ordinary Java programs, unedited, with and without the bugs that they can plant.
+
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { findJdk } from '../../../../src/cli/drive/program/jdk.js';
+import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { PLANTED_BUGS } from '../planted-bugs.js';
+
+function hasJdk(): boolean {
+  try {
+    return findJdk() !== '';
+  } catch {
+    return false;
+  }
+}
+
+describe.skipIf(!hasJdk()).each(['java_objects', 'java_rmi'] as const)(
+  '%s',
+  { timeout: 900_000 },
+  (subject) => {
+    const drive = (bug: string, ...options: string[]) =>
+      runPaxcheck(['drive', '--program=Adapter.java', '--strict', ...options], {
+        cwd: join(import.meta.dirname, 'subjects', subject.replace('_', '-')),
+        env: { BUG: bug },
+      });
+
+    test.each([1, 2, 3])('passes 200 runs on seed %i', (seed) => {
+      const { status, stdout } = drive('', '--random-runs=200', `--seed=${seed}`);
+      expect(stdout).toMatch(/^CONFORMS .*200 simulated.*^Progress: +a request completed/ms);
+      expect(status).toBe(0);
+    });
+
+    // These are the default test's runs, without its time limit.
+    test.each(PLANTED_BUGS[subject])('has the bug %s found, and replayed', (bug) => {
+      const schedule = join(temporaryFolder(), 'failure.json');
+      const found = drive(bug, '--random-runs=600', '--shrink-runs=20', `--save=${schedule}`);
+      for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)])
+        expect([status, stdout]).toEqual([1, expect.stringMatching(/^UNSAFE/)]);
+      expect(drive('', `--replay=${schedule}`).stdout).not.toMatch(/^(UNSAFE|FAILED)/);
+    });
+  },
+);
