@@ -43,8 +43,8 @@ final class Client {
     if (waiting == null || handler == null || openCount > 0 || runner.hasExited || isPatient()) {
       return false;
     }
-    String value = waiting;
-    long step = runner.host.machine.stepCount;
+    final String value = waiting;
+    final long step = runner.host.machine.stepCount;
     waiting = null;
     openCount++;
     bePatient(doublings++);

@@ -207,7 +207,7 @@ final class ObjectStreams {
   }
 
   private Type readPlainType() {
-    String name = readText(input.getChar());
+    final String name = readText(input.getChar());
     input.getLong(); // the class's version
     int handle = reserve();
     int flags = input.get();

@@ -35,7 +35,7 @@ final class Polling {
       return;
     }
     long nowMs = runner.host.nowMs();
-    long seen = runner.threads.progress;
+    final long seen = runner.threads.progress;
     sinceMs = sinceMs == NEVER ? nowMs : sinceMs;
     if (dueMs <= nowMs) {
       long ageMs = nowMs - sinceMs;

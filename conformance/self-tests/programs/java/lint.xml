@@ -8,7 +8,6 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <org.checkstyle.google.suppressionfilter.config>${basedir}/lint-exceptions.xml</org.checkstyle.google.suppressionfilter.config>
   </properties>
 
   <build>
@@ -25,6 +24,7 @@
         </dependencies>
         <configuration>
           <configLocation>google_checks.xml</configLocation>
+          <suppressionsLocation>lint-exceptions.xml</suppressionsLocation>
           <violationSeverity>warning</violationSeverity>
         </configuration>
       </plugin>
