@@ -91,9 +91,10 @@ export class Terms {
 
   /** How to declare that clocks drift by at most a tenth. */
   get driftOption(): string {
-    return this.hello.caps?.sockets === true && this.hello.implementation.language === 'Go'
-      ? 'Clocks: paxcheck.Fields{"drift": 0.1} in Options'
-      : '"clocks": {"drift": 0.1}';
+    const layer =
+      this.hello.caps?.sockets === true ? this.hello.implementation.language : undefined;
+    if (layer === 'Go') return 'Clocks: paxcheck.Fields{"drift": 0.1} in Options';
+    return layer === 'Java' ? '"clocks", Map.of("drift", 0.1)' : '"clocks": {"drift": 0.1}';
   }
 
   /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */

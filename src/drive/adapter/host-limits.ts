@@ -44,9 +44,9 @@ export function adviseOnFatalLimit(stderr: string): string | undefined {
   return FATAL_LIMITS.find(({ output }) => output.test(reasons))?.advice;
 }
 
-/** The Java host cannot see these timers, so a correct node that waits for one seems to stall. */
-export const adviseRealTimers = ({ hostVersion, implementation }: HelloAnswer): string[] =>
-  hostVersion !== undefined && implementation.language === 'Java'
+/** The plain Java host cannot see these timers, so a correct node that waits for one seems to stall. */
+export const adviseRealTimers = ({ hostVersion, implementation, caps }: HelloAnswer): string[] =>
+  hostVersion !== undefined && implementation.language === 'Java' && caps?.sockets !== true
     ? [
         "If the node waits for a future's orTimeout or completeOnTimeout, complete that future " +
           'from host.setTimer instead. Both use the real clock, which the host cannot control.',

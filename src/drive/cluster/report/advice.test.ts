@@ -76,6 +76,31 @@ test.each([false, true])(
   },
 );
 
+test.each([
+  [true, 'self', true],
+  [true, 'n3', false],
+  [false, 'self', false],
+])(
+  'a disagreement with sockets %s and messages to %s doubts the adapter: %s',
+  async (sockets, to, isNamed) => {
+    const { verdict, next } = await replay(
+      {
+        capabilities: { sockets },
+        createNode: ({ node }) => ({
+          propose: (value) => ({
+            out: [{ to: to === 'self' ? node : to, message: 'm' }],
+            events: [{ kind: 'decided', value }],
+          }),
+          deliver: () => undefined,
+        }),
+      },
+      REQUEST,
+      { ...REQUEST, node: 'n2', value: 'y' },
+    );
+    expect([verdict, next.join().includes('a whole cluster')]).toEqual(['unsafe', isNamed]);
+  },
+);
+
 test.each([true, false])('a pass names the limits of simulated sockets: %s', async (sockets) => {
   const report = await replay(
     {
@@ -202,18 +227,20 @@ test('a second rule is shown under Also, with its step marked', async () => {
 });
 
 test.each([
-  ['Java', 9, 'x', true],
-  ['Java', 9, 'nothing', true],
-  ['Java', undefined, 'x', false],
-  ['Python', 9, 'x', false],
+  ['Java', 9, false, 'x', true],
+  ['Java', 9, false, 'nothing', true],
+  ['Java', 9, true, 'x', false],
+  ['Java', undefined, false, 'x', false],
+  ['Python', 9, false, 'x', false],
 ])(
-  'a stall in %s with host %s, after deciding %s, names orTimeout: %s',
-  async (language, hostVersion, decided, isNamed) => {
+  'a stall in %s with host %s and sockets %s, after deciding %s, names orTimeout: %s',
+  async (language, hostVersion, sockets, decided, isNamed) => {
     const createNode: NodeModule['createNode'] = () => ({
       propose: (value) => ({ events: value === decided ? [{ kind: 'decided', value }] : [] }),
       deliver: () => undefined,
     });
-    const harness = await createThreeNodeHarness({ createNode }, { shrinkRuns: 0 });
+    const module = { createNode, capabilities: { sockets } };
+    const harness = await createThreeNodeHarness(module, { shrinkRuns: 0 });
     Object.assign(harness.hosts.hello, { hostVersion, implementation: { name: 'idle', language } });
     await harness.run([REQUEST], 'consensus');
     const triage = new FailureTriage(harness, () => undefined);

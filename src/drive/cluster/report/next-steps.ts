@@ -40,9 +40,19 @@ const DUEL_ADVICE =
   'If the last messages show ever higher ballots, the proposers duel. Let each wait for a random ' +
   'time that grows with every attempt.';
 
-const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
-  ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule) &&
-  !events.some(({ event }) => event.kind === 'accepted');
+const SEPARATE_NODES_ADVICE =
+  'No node sent a message to another in this run. Check that the adapter starts one replica at each ' +
+  'node, and gives it its peers. If the replicas are objects of one process that call each other, ' +
+  'each node holds a whole cluster, and this result says nothing about the program.';
+
+const isConflict = ({ rule, cause }: ClusterFinding): boolean =>
+  ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule);
+
+const lacksVotes = (finding: ClusterFinding): boolean =>
+  isConflict(finding) && !finding.events.some(({ event }) => event.kind === 'accepted');
+
+const hasSeparateNodes = ({ start = [], steps = [] }: ClusterFinding): boolean =>
+  [...start, ...steps].every(({ node, out = [] }) => out.every(({ to }) => to === node));
 
 /** `needsTime` is true if a higher time limit could change the result. */
 export function listNextSteps(
@@ -55,7 +65,7 @@ export function listNextSteps(
   const { findings, reached, evidence, undeclaredRoles } = assessment;
   const { lackOfTime, lackOfEvidence, lacksKinds, onlyLacksRuns } = assessment;
   const { verdict } = common;
-  const { outcomesOnly } = harness.hosts.hello;
+  const { outcomesOnly, caps } = harness.hosts.hello;
   // The other verdicts do not rest on the gaps, and so their summaries name none.
   const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
   // A program starts with a run without faults, which needs little time to decide.
@@ -63,6 +73,9 @@ export function listNextSteps(
   return [
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
     ...adviseOnCopiedLayer(harness.hosts.hello),
+    ...(caps?.sockets === true && findings.filter(isConflict).some(hasSeparateNodes)
+      ? [SEPARATE_NODES_ADVICE]
+      : []),
     ...(mayPass(verdict) ? listCaveats(harness).map(({ advice }) => advice) : []),
     ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
       ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
