@@ -54,6 +54,13 @@ public final class Node {
 
   /** Does what {@code java mainClass arguments} would, and returns once all threads wait. */
   public void run(String mainClass, Object... arguments) throws ReflectiveOperationException {
+    if (runner.loader.getResource(mainClass.replace('.', '/') + ".class") == null) {
+      throw new ClassNotFoundException(
+          "There is no class "
+              + mainClass
+              + ". Give its name with its package, and add a line //SOURCES or //CLASSPATH to the"
+              + " adapter.");
+    }
     Method main = runner.loader.loadClass(mainClass).getMethod("main", String[].class);
     main.setAccessible(true);
     Object words = Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new);

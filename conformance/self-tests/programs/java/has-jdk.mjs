@@ -1,9 +1,5 @@
 // Fails unless the JDK of the Java layer is installed. Needs the TypeScript loader.
 
-import { findJdk } from '../../../../src/cli/drive/program/jdk.ts';
+import { canRunJava } from './jdk.ts';
 
-try {
-  findJdk();
-} catch {
-  process.exitCode = 1;
-}
+process.exitCode = canRunJava ? 0 : 1;

@@ -32,4 +32,12 @@ run(
 cpSync(join(here, 'subjects'), join(sources, 'subjects'), { recursive: true });
 for (const name of ['lint.xml', 'lint-exceptions.xml'])
   cpSync(join(here, name), join(project, name));
-run('mvn', '--batch-mode', '--no-transfer-progress', '-f', 'lint.xml', 'spotless:check', 'checkstyle:check');
+run(
+  'mvn',
+  '--batch-mode',
+  '--no-transfer-progress',
+  '-f',
+  'lint.xml',
+  'spotless:check',
+  'checkstyle:check',
+);

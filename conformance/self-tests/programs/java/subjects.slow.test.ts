@@ -2,20 +2,12 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { findJdk } from '../../../../src/cli/drive/program/jdk.js';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { PLANTED_BUGS } from '../planted-bugs.js';
+import { canRunJava } from './jdk.js';
 
-function hasJdk(): boolean {
-  try {
-    return findJdk() !== '';
-  } catch {
-    return false;
-  }
-}
-
-describe.skipIf(!hasJdk()).each(['java_objects', 'java_rmi'] as const)(
+describe.runIf(canRunJava).each(['java_objects', 'java_rmi'] as const)(
   '%s',
   { timeout: 900_000 },
   (subject) => {
