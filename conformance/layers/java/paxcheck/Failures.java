@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.rmi.NotBoundException;
 import java.rmi.RemoteException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -54,16 +55,43 @@ final class Failures {
     if (runner.threads.isOver || isFatal()) {
       return;
     }
-    List<Throwable> causes = causesOf(error);
-    if (causes.stream()
-        .anyMatch(cause -> cause.getClass().getName().endsWith(".HeadlessException"))) {
-      fatal =
-          describeLimit(
-              "a window. Let the adapter start the node without one", error.getStackTrace());
-    } else if (causes.stream().noneMatch(this::isLostCall)) {
+    noteLimit(error);
+    if (!isFatal() && causesOf(error).stream().noneMatch(this::isLostCall)) {
       reportUncaught(format(error));
     }
     System.err.println("A thread has died of " + format(error));
+  }
+
+  /** Ends the test without blame if the error comes from the JVM in which the test runs. */
+  void noteLimit(Throwable error) {
+    for (Throwable cause : causesOf(error)) {
+      if (isFatal()) {
+        return;
+      }
+      if (cause.getClass().getName().endsWith(".HeadlessException")) {
+        fatal =
+            describeLimit(
+                "a window. Let the adapter start the node without one", cause.getStackTrace());
+      } else if (isMissingCode(cause)) {
+        String advice =
+            "The program needs code that neither its class path nor JDK 25 has. Name its jar in a"
+                + " //CLASSPATH line, or replace what the JDK has removed.\n";
+        fatal = Json.object("message", advice + format(cause), "hostLimit", true);
+      }
+    }
+  }
+
+  private static boolean isMissingCode(Throwable error) {
+    return switch (error) {
+      // It is also thrown for a class whose initializer has failed, which is the program's fault.
+      case NoClassDefFoundError _ -> error.getCause() instanceof ClassNotFoundException;
+      case NoSuchMethodError _, NoSuchFieldError _ -> true;
+      case UnsupportedOperationException _ ->
+          Arrays.stream(error.getStackTrace())
+              .limit(1)
+              .anyMatch(frame -> frame.getClassName().equals("java.lang.Thread"));
+      default -> false;
+    };
   }
 
   private boolean isLostCall(Throwable error) {

@@ -153,6 +153,7 @@ final class Rmi {
       try {
         result = invoke(call);
       } catch (InvocationTargetException wrapper) {
+        runner.failures.noteLimit(wrapper.getCause());
         result = asRemoteError(wrapper.getCause());
         isError = true;
       }
