@@ -68,6 +68,7 @@ describe.runIf(canRunJava)('a Java program', { timeout: 120_000 }, () => {
   test.each([
     ['a folder that is missing', '//SOURCES src', /There is no .*src, which the adapter names/],
     ['an error of the compiler', 'import missing.Thing;', /cannot be built.*Adapter\.java:1/s],
+    ['a library that is missing', 'import org.junit.Test;', /hint: .*\/\/CLASSPATH lib/],
     ['no line for its sources', '', /no class app\.Main.*\/\/SOURCES/s],
   ])('with %s ends with advice', (_, header, advice) => {
     const project = projectWith({ 'Adapter.java': adapter(header) });

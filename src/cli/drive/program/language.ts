@@ -65,10 +65,13 @@ export async function whileBuilding<Result>(
   }
 }
 
-export const buildError = (output: string): DriverError =>
+export const buildError = (
+  output: string,
+  advice = 'Fix that, and run this command again.',
+): DriverError =>
   new DriverError(
     'ADAPTER_ERROR',
     `The program cannot be built with its adapter:\n${output.trimEnd()}`,
     {},
-    'Fix that, and run this command again.',
+    advice,
   );
