@@ -38,6 +38,10 @@ final class ObjectStreams {
 
   private static final int MAX_DEPTH = 100;
 
+  /** The fields in which the JDK's boxes, exceptions and wrappers of collections keep contents. */
+  private static final List<String> CONTENTS =
+      List.of("value", "detailMessage", "c", "m", "a", "al", "element", "elementData");
+
   private record Field(char code, String name) {}
 
   private record Type(String name, int flags, List<Field> fields, Type parent) {
@@ -252,7 +256,8 @@ final class ObjectStreams {
     int handle = reserve();
     int length = input.getInt();
     if (code == 'B') {
-      return fill(handle, Shown.of(Labeller.wordsOf(readBytes(length))));
+      String words = Labeller.wordsOf(readBytes(length));
+      return fill(handle, Shown.of(words.isEmpty() ? length + " bytes" : words));
     }
     List<Shown> items = new ArrayList<>();
     while (items.size() < length) {
@@ -277,7 +282,7 @@ final class ObjectStreams {
         if (!type.isOfJdk()) {
           parts.add(
               new Shown(field.name() + "=" + shown.text(), shown.constant(), shown.classes()));
-        } else if (List.of("value", "detailMessage").contains(field.name())) {
+        } else if (CONTENTS.contains(field.name())) {
           value = shown;
         }
       }
@@ -288,9 +293,25 @@ final class ObjectStreams {
     if (!own.isOfJdk()) {
       return fill(handle, join(parts, own.simpleName() + "{", ", ", "}", own.simpleName()));
     }
-    boolean isCollection = own.name().matches(".*(List|Map|Set|Queue|Deque|Ser|table)");
-    Shown plain = value == null ? Shown.of(own.simpleName()) : value;
-    return fill(handle, isCollection ? join(parts, "[", ", ", "]", "") : plain);
+    if (value != null) {
+      return fill(handle, value);
+    }
+    if (own.name().matches(".*(Map|table)")) {
+      return fill(handle, join(entriesOf(parts), "{", ", ", "}", ""));
+    }
+    boolean isCollection = own.name().matches(".*(List|Set|Queue|Deque|Ser)");
+    return fill(
+        handle, isCollection ? join(parts, "[", ", ", "]", "") : Shown.of(own.simpleName()));
+  }
+
+  /** A map writes keys and values in turn, and a concurrent one ends them with null. */
+  private static List<Shown> entriesOf(List<Shown> parts) {
+    List<Shown> entries = new ArrayList<>();
+    for (int at = 0; at + 1 < parts.size(); at += 2) {
+      entries.add(join(parts.subList(at, at + 2), "", "=", "", ""));
+    }
+    entries.remove(Shown.of("null=null"));
+    return entries;
   }
 
   private Shown readValue(char code) {
