@@ -10,6 +10,7 @@ import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { Probe } from '../../hosts/probe.js';
 import { LoneProgram, writeFiles } from '../lone-program.js';
 import { holdFreePort } from '../probes/ports.js';
+import { realJava } from './jdk.js';
 
 export interface Case {
   /** The body of `main`. It may use `port`, which is free, and the methods of `Tools`. */
@@ -145,11 +146,10 @@ export class Cases {
   async runForReal(each: Case): Promise<string[]> {
     const held = await holdFreePort();
     await held.release();
-    const classes = this.command[this.command.indexOf('Adapter') + 1]!;
-    const flags = ['-XX:TieredStopAtLevel=1', '-Djava.rmi.server.hostname=127.0.0.1'];
-    const args = [...flags, '-cp', classes, 'Tools', this.classOf(each), String(held.port)];
+    const [java, ...flags] = realJava(this.command);
+    const args = [...flags, 'Tools', this.classOf(each), String(held.port)];
     const options = { cwd: temporaryFolder(), timeout: REAL_LIMIT_MS, stdio: 'pipe' } as const;
-    return execFileSync(this.command[0]!, args, options).toString().split('\n').slice(0, -1);
+    return execFileSync(java!, args, options).toString().split('\n').slice(0, -1);
   }
 
   private classOf(each: Case): string {

@@ -10,3 +10,10 @@ function isInstalled(): boolean {
 }
 
 export const canRunJava: boolean = process.platform !== 'win32' && isInstalled();
+
+/** Returns the command of an ordinary JVM with the classes that were built for an `Adapter`. */
+export const realJava = (command: readonly string[]): string[] => [
+  command[0]!,
+  ...['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Djava.rmi.server.hostname=127.0.0.1'],
+  ...['-cp', command[command.indexOf('Adapter') + 1]!],
+];

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { describeFiles } from '../bystanders.js';
 import { type Cluster, play } from './cluster.js';
 import { FILES, FIXTURE } from './file-scenarios.js';
-import { LANGUAGES } from './languages.js';
+import { LANGUAGES, scenariosFor } from './languages.js';
 import { withRealCluster } from './real-cluster.js';
 import { Adapter, SimulatedCluster } from './simulated-cluster.js';
 
@@ -82,7 +82,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('files in $name', 
       return withRealCluster(['env', `PROBE_FOLDER=${copy}`, ...realCommand], copy, PORTS, use);
     }
 
-    test.each(Object.entries(FILES))('%s', async (_, operations) => {
+    test.each(scenariosFor(language, FILES))('%s', async (_, operations) => {
       const steps = operations.map((operation) => `n1 ${operation}`);
       expect(await runForReal((cluster) => play(cluster, steps)), 'real').toBeUndefined();
       expect(await play(new SimulatedCluster(adapter, {}), steps), 'simulated').toBeUndefined();

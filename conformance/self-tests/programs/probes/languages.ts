@@ -4,10 +4,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareProgram } from '../../../../src/cli/drive/program/program.js';
+import { canRunJava, realJava } from '../java/jdk.js';
 
 interface Language {
   name: string;
   isInstalled: boolean;
+  /** Operations that the language or its layer does not have. */
+  lacks?: readonly string[];
   /** Assembles a project, and returns the commands of the probe and of its adapter. */
   build(folder: string): Promise<{ real: string[]; simulated: readonly string[] }>;
 }
@@ -42,4 +45,23 @@ const go: Language = {
   },
 };
 
-export const LANGUAGES: readonly Language[] = [python, go];
+const java: Language = {
+  name: 'Java',
+  isInstalled: canRunJava,
+  lacks: ['listen_unix', 'chdir', 'mkfifo', 'in', 'fchmod', 'link', 'age', 'lock'],
+  async build(folder) {
+    copy(join(import.meta.dirname, 'java'), folder);
+    const { command } = await prepareProgram(`${folder}/Adapter.java`);
+    return { real: [...realJava(command), 'Probe'], simulated: command };
+  },
+};
+
+export const LANGUAGES: readonly Language[] = [python, go, java];
+
+export const scenariosFor = (
+  { lacks = [] }: Language,
+  scenarios: Record<string, string[]>,
+): [string, string[]][] =>
+  Object.entries(scenarios).filter(([, steps]) =>
+    steps.every((step) => !lacks.includes(step.replace(/^n\d /, '').split(' ')[0]!)),
+  );

@@ -5,7 +5,7 @@ import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { type Difference, NO_ANSWER, play } from './cluster.js';
-import { LANGUAGES } from './languages.js';
+import { LANGUAGES, scenariosFor } from './languages.js';
 import { type HeldPort, holdFreePort } from './ports.js';
 import { playOnRealSockets } from './real-cluster.js';
 import { OF_LANGUAGE, STREAMS, TRANSFERS, UDP, UDP_OF_LANGUAGE } from './scenarios.js';
@@ -65,7 +65,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
     const simulate = (steps: string[], faults: Faults = {}) =>
       play(new SimulatedCluster(adapter, faults), steps);
 
-    test.each(Object.entries({ ...STREAMS, ...OF_LANGUAGE[language.name] }))(
+    test.each(scenariosFor(language, { ...STREAMS, ...OF_LANGUAGE[language.name] }))(
       '%s',
       async (_, steps) => {
         expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
@@ -75,7 +75,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
       },
     );
 
-    test.each(Object.entries({ ...UDP, ...UDP_OF_LANGUAGE[language.name] }))(
+    test.each(scenariosFor(language, { ...UDP, ...UDP_OF_LANGUAGE[language.name] }))(
       '%s',
       async (_, steps) => {
         expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
@@ -89,7 +89,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
       expectNone(await simulate(steps, { loses: () => true }), 'without any message');
     });
 
-    test.each(Object.entries(TRANSFERS))('%s, or fails if messages are lost', async (_, steps) => {
+    test.each(scenariosFor(language, TRANSFERS))('%s, or fails if messages are lost', async (_, steps) => {
       const faultless = new SimulatedCluster(adapter, {});
       await play(faultless, steps);
       expect(faultless.sentCount).toBeGreaterThan(1);
