@@ -62,7 +62,7 @@ final class Disk {
 
   /** Returns the path that the system gets in place of the program's. */
   String locate(String name) {
-    if (isBypassed || name.isEmpty()) {
+    if (isBypassed) {
       return name;
     }
     Runner.current.threads.stopIfOver();
@@ -93,11 +93,12 @@ final class Disk {
     return own;
   }
 
+  /** A hidden folder stays empty if the program makes it anew. */
   private boolean isHidden(Path path) {
-    Path relative = PROJECT.relativize(path);
-    return path.startsWith(PROJECT)
-        && !path.equals(PROJECT)
-        && hidden.stream().anyMatch(pattern -> pattern.matches(relative));
+    return path != null
+        && !PROJECT.startsWith(path)
+        && (hidden.stream().anyMatch(pattern -> pattern.matches(path))
+            || isHidden(path.getParent()));
   }
 
   /** Returns the old file that the program would reach under this name, or null. */
@@ -119,6 +120,22 @@ final class Disk {
     if (findOldFile(name) instanceof Path old && readOldFiles.contains(old)) {
       throw refuse(old, "reads and changes");
     }
+  }
+
+  /** A folder takes its old files along. */
+  void noteMove(String name) {
+    noteChange(name);
+    if (Path.of(locate(name)).startsWith(root) && !isBypassed) {
+      bypassing(() -> revealTree(seenPathOf(name)));
+    }
+  }
+
+  private Path revealTree(Path path) throws IOException {
+    Path own = reveal(path);
+    for (Path child : Files.isDirectory(own) ? listReal(path) : List.<Path>of()) {
+      revealTree(child);
+    }
+    return own;
   }
 
   /** An old file that the program has not read, such as a log, begins empty. */
@@ -183,7 +200,9 @@ final class Disk {
   }
 
   void hideMatching(String pattern) {
-    hidden.add(FileSystems.getDefault().getPathMatcher("glob:" + pattern));
+    String project = PROJECT.toString().replaceAll("[\\\\*?\\[{]", "\\\\$0");
+    Path glob = Path.of(project).resolve(pattern).normalize();
+    hidden.add(FileSystems.getDefault().getPathMatcher("glob:" + glob));
   }
 
   void copyTree(String name) {

@@ -16,6 +16,8 @@ public final class FileHooks {
   private static final int ACCESS_MODES = 3;
   private static final int READ_ONLY = 0;
   private static final int WRITE_ONLY = 1;
+  private static final int ONLY_IF_NEW =
+      System.getProperty("os.name").equals("Linux") ? 0x80 : 0x800;
 
   private FileHooks() {}
 
@@ -65,9 +67,15 @@ public final class FileHooks {
     return new File(disk().locate(file.getPath()));
   }
 
-  @Filters({IO + "delete", IO + "rename"})
-  public static File changing(File file) {
+  @Filters(IO + "delete")
+  public static File removing(File file) {
     disk().noteChange(file.getPath());
+    return listing(file);
+  }
+
+  @Filters(IO + "rename")
+  public static File moving(File file) {
+    disk().noteMove(file.getPath());
     return inspecting(file);
   }
 
@@ -93,12 +101,26 @@ public final class FileHooks {
   @Filters(NIO + "open")
   public static Path opening(Path path, int flags) {
     int mode = flags & ACCESS_MODES;
-    opening(path.toString(), mode != WRITE_ONLY, mode != READ_ONLY);
+    if ((flags & ONLY_IF_NEW) == 0) {
+      opening(path.toString(), mode != WRITE_ONLY, mode != READ_ONLY);
+    }
     return path;
   }
 
-  @Filters({NIO + "unlink", NIO + "rename"})
-  public static Path changing(Path path) {
+  /** The link to an old file must look like the file. */
+  @Filters("sun.nio.fs.UnixFileAttributes.get")
+  public static boolean followingLinks(boolean follows) {
+    return follows || !Disk.isBypassed();
+  }
+
+  @Filters(NIO + "rename")
+  public static Path moving(Path path) {
+    disk().noteMove(path.toString());
+    return path;
+  }
+
+  @Filters(NIO + "unlink")
+  public static Path removing(Path path) {
     disk().noteChange(path.toString());
     return path;
   }

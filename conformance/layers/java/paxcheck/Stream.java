@@ -5,7 +5,7 @@ import java.net.SocketException;
 
 /** One end of a TCP connection, as its program sees it. A subclass carries what it writes. */
 abstract class Stream {
-  // How a sender ends. It aborts if it closes with bytes that it has not read.
+  // How a sender ends. Java shuts down before it closes, so unread bytes cause no abort.
   static final String OPEN = "";
   static final String SHUTDOWN = "shutdown";
   static final String CLOSE = "close";
@@ -50,7 +50,7 @@ abstract class Stream {
 
   void end(String ending) {
     if (!isClosed() && !ownEnding.equals(ending)) {
-      ownEnding = ending.equals(CLOSE) && inbox.available() > 0 ? ABORT : ending;
+      ownEnding = ending;
       if (!isPeerGone()) {
         carry(NO_DATA, ownEnding);
       }

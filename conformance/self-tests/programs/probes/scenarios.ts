@@ -588,6 +588,13 @@ const GO: Scenarios = {
   ],
 };
 
+// Java shuts a socket down before it closes it, so these replace the scenarios of the same name.
+const JAVA: Scenarios = Object.fromEntries(
+  ['a close with unread data resets', 'a reply is read before the reset that follows it'].map(
+    (name) => [name, STREAMS[name]!.map((step) => step.replace(/reset$/, 'eof'))],
+  ),
+);
+
 /** These are played without faults, as `UDP` is. */
 export const UDP_OF_LANGUAGE: Record<string, Scenarios> = {
   Python: {
@@ -613,4 +620,4 @@ export const UDP_OF_LANGUAGE: Record<string, Scenarios> = {
   },
 };
 
-export const OF_LANGUAGE: Record<string, Scenarios> = { Python: PYTHON, Go: GO };
+export const OF_LANGUAGE: Record<string, Scenarios> = { Python: PYTHON, Go: GO, Java: JAVA };

@@ -30,7 +30,7 @@ final class FileProbe {
     return switch (operation) {
       case "read" -> Files.readString(path);
       case "stat" -> inspect(path).isDirectory() ? "folder" : "file of " + inspect(path).size();
-      case "list" -> namesOf(Files.list(path));
+      case "list" -> inspect(path).isDirectory() ? namesOf(Files.list(path)) : "not a folder";
       case "glob" -> {
         var pattern = path.getFileSystem().getPathMatcher("glob:" + path);
         yield namesOf(Files.walk(locate(name.split("/")[0])).filter(pattern::matches));
