@@ -1,7 +1,7 @@
 /** The tests of whole programs. Their simulated sockets stay in the package, in conformance/layers. */
 
 import { posix } from 'node:path';
-import { JDK_RELEASE } from '../drive/program/jdk.js';
+import { JDK_RELEASE } from '../terminal/jdk-release.js';
 import { packagePath } from '../terminal/shipped.js';
 import { filesUnder } from './cluster-starters.js';
 import { hasAnyFile } from './project.js';

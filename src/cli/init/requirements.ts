@@ -1,6 +1,6 @@
 /** The oldest version of each language that the templates support. */
 
-import { JDK_RELEASE } from '../drive/program/jdk.js';
+import { JDK_RELEASE } from '../terminal/jdk-release.js';
 import type { TemplateKind } from './languages.js';
 import { goModuleOf, readProjectFile } from './project.js';
 

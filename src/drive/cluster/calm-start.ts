@@ -3,10 +3,19 @@
  * would for real. It belongs to a run's setup, so no schedule lists its steps, and none can shrink it.
  */
 
-import type { DrivenCluster, InFlightMessage } from './cluster.js';
+import type { InFlightMessage } from './in-flight.js';
+import type { PendingTimer } from './timers.js';
 
 /** Saved schedules depend on this, and on the order of the steps. */
 const MAX_STEPS = 3000;
+
+interface SteppedCluster {
+  oldestInFlight(): InFlightMessage | undefined;
+  timersAt(node: string): readonly PendingTimer[];
+  earliestTimer(): PendingTimer | undefined;
+  applyToMessage(kind: 'deliver' | 'drop', message: InFlightMessage): boolean | Promise<boolean>;
+  apply(action: { do: 'fire'; node: string; timer: string }): Promise<boolean>;
+}
 
 interface Departures {
   /** Returns false to lose the message. */
@@ -18,7 +27,7 @@ interface Departures {
 
 /** Delivers each message at once, and fires the timers of the first `ms`. Throws DriverError. */
 export async function runWithoutRequests(
-  cluster: DrivenCluster,
+  cluster: SteppedCluster,
   ms: number,
   { arrives = () => true, onlyTimersOf, isLate }: Departures = {},
   afterStep: () => void = () => undefined,
@@ -36,4 +45,5 @@ export async function runWithoutRequests(
 }
 
 /** True if the run has faults while the nodes join, although other runs have a calm start. */
-export const hasEarlyFaults = ({ setup }: DrivenCluster): boolean => setup.calmMs === 0;
+export const hasEarlyFaults = ({ setup }: { setup: { calmMs?: number } }): boolean =>
+  setup.calmMs === 0;

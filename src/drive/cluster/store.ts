@@ -3,7 +3,12 @@
 import { plural } from '../../base/base.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { ClusterCoverage } from './coverage.js';
+
+interface StoreCoverage {
+  readonly isStore?: true;
+  readonly simulatedRuns: number;
+  readonly operationsByKind?: { readonly completed: Readonly<Partial<Record<string, number>>> };
+}
 
 export const isStore = (hello: HelloAnswer): boolean =>
   hello.caps?.sockets === true &&
@@ -17,7 +22,7 @@ export const STORE_ADVICE =
   'Check that put and get reach the program, that get returns no error for a missing key, and that ' +
   'every address belongs to the right node: see docs/guides/programs.md#a-replicated-store.';
 
-export function describeCompleted({ operationsByKind }: ClusterCoverage): string[] {
+export function describeCompleted({ operationsByKind }: StoreCoverage): string[] {
   const { read = 0, write = 0, 'compare-and-set': swaps } = operationsByKind?.completed ?? {};
   return [
     plural(read, 'read'),
@@ -27,7 +32,7 @@ export function describeCompleted({ operationsByKind }: ClusterCoverage): string
 }
 
 /** Says why a store has completed too little to pass, or returns null. */
-export function missingOperations(reached: ClusterCoverage): string | null {
+export function missingOperations(reached: StoreCoverage): string | null {
   const { read = 0, write = 0 } = reached.operationsByKind?.completed ?? {};
   const required = Math.min(ENOUGH_OF_EACH, Math.floor(reached.simulatedRuns / 2));
   return reached.isStore && Math.min(read, write) < required

@@ -1,11 +1,10 @@
-/** Finds the one release of the JDK whose private parts the Java layer knows. */
+/** Finds the JDK that the Java layer needs. */
 
 import { existsSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { DriverError } from '../../../drive/drive.js';
-
-export const JDK_RELEASE = '25';
+import { JDK_RELEASE } from '../../terminal/jdk-release.js';
 
 const ADVICE =
   `Install JDK ${JDK_RELEASE}, for example from adoptium.net, and set JAVA_HOME to it. ` +
