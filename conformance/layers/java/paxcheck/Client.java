@@ -27,7 +27,7 @@ final class Client {
 
   /** Only the latest request waits. */
   void submit(Map<String, Object> request) {
-    if (openCount > 0 && waiting == null) {
+    if (openCount > 0 && waiting == null && !runner.hasExited) {
       Console.notify("a request waits, since an earlier one has not ended.");
     }
     Object value = request.get("value");

@@ -4,8 +4,10 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.nio.file.FileSystemException;
+import java.rmi.MarshalException;
 import java.rmi.NotBoundException;
 import java.rmi.RemoteException;
+import java.rmi.ServerError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -97,6 +99,7 @@ final class Failures {
   private boolean isLostCall(Throwable error) {
     return switch (error) {
       case FileNotFoundException _, FileSystemException _, NotSerializableException _ -> false;
+      case MarshalException _, ServerError _ -> false;
       // A peer whose own call is lost may reply with an error.
       case RemoteException _, NotBoundException _, InterruptedException _ ->
           !runner.host.isAtFirstStart();

@@ -9,7 +9,8 @@ import paxcheck.Patcher.Replaces;
 /** Shows each path to the node's {@link Disk} before the system gets it. */
 public final class FileHooks {
   private static final String IO = "java.io.UnixFileSystem.";
-  private static final String NIO = "sun.nio.fs.UnixNativeDispatcher.";
+  private static final String CALLS = "sun.nio.fs.UnixNativeDispatcher";
+  private static final String NIO = CALLS + ".";
   private static final String PROVIDER = "sun.nio.fs.UnixFileSystemProvider";
 
   private static final int RANDOM_ACCESS_READ_ONLY = 1;
@@ -135,6 +136,27 @@ public final class FileHooks {
   public static Path marking(Path path) {
     disk().copy(path.toString());
     return path;
+  }
+
+  // A file that is open for reading may be an old one, and so may a name in an open folder.
+
+  @Replaces(CALLS)
+  public static void futimens(int file, long accessNanos, long changeNanos) {}
+
+  @Replaces(CALLS)
+  public static void fchmod(int file, int mode) {}
+
+  @Replaces(CALLS)
+  public static void fchown(int file, int user, int group) {}
+
+  @Replaces(CALLS)
+  public static boolean xattrSupported() {
+    return false;
+  }
+
+  @Replaces(CALLS)
+  public static boolean openatSupported() {
+    return false;
   }
 
   @Filters({PROVIDER + ".createSymbolicLink", PROVIDER + ".createLink"})

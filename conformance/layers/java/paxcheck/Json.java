@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -122,6 +123,7 @@ final class Json {
       case Enum<?> constant -> writeString(constant.name(), out);
       case byte[] bytes -> writeString(new String(bytes, UTF_8), out);
       case AtomicReference<?> reference -> write(reference.get(), out, depth);
+      case Optional<?> optional -> write(optional.orElse(null), out, depth);
       case Map<?, ?> map -> writeObject(map, out, depth);
       case Iterable<?> items -> writeList(items, out, depth);
       case Object array when array.getClass().isArray() -> writeList(itemsOf(array), out, depth);

@@ -15,6 +15,7 @@ import java.rmi.ServerError;
 import java.rmi.ServerException;
 import java.rmi.registry.Registry;
 import java.rmi.server.ExportException;
+import java.rmi.server.ServerNotActiveException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -70,6 +71,7 @@ final class Rmi {
   private final Map<Long, Remote> objects = new HashMap<>();
 
   private final Map<Remote, Remote> stubs = new IdentityHashMap<>();
+  private final ThreadLocal<String> callers = new ThreadLocal<>();
   private int port;
   private int exportCount;
 
@@ -123,6 +125,13 @@ final class Rmi {
     return objects.values().removeIf(one -> one == object);
   }
 
+  String findCaller() throws ServerNotActiveException {
+    if (callers.get() == null) {
+      throw new ServerNotActiveException("not in a remote call");
+    }
+    return callers.get();
+  }
+
   /** An exported object travels as its stub. */
   Object asSent(Object object) {
     return object instanceof Remote remote ? stubs.getOrDefault(remote, remote) : object;
@@ -150,11 +159,15 @@ final class Rmi {
       RmiStub.Message call = RmiStub.Message.read(socket);
       Object result;
       boolean isError = false;
+      callers.set(socket.getInetAddress().getHostAddress());
       try {
         result = invoke(call);
+      } catch (NoSuchObjectException missing) {
+        result = withOwnFrames(missing);
+        isError = true;
       } catch (InvocationTargetException wrapper) {
         runner.failures.noteLimit(wrapper.getCause());
-        result = asRemoteError(wrapper.getCause());
+        result = withOwnFrames(asRemoteError(wrapper.getCause()));
         isError = true;
       }
       new RmiStub.Message(call.name() + "-reply", 0, isError ? 1 : 0, new Object[] {result})
@@ -164,7 +177,8 @@ final class Rmi {
     }
   }
 
-  private Object invoke(RmiStub.Message call) throws ReflectiveOperationException {
+  private Object invoke(RmiStub.Message call)
+      throws ReflectiveOperationException, NoSuchObjectException {
     Remote object = objects.get(call.object());
     for (Method method : object == null ? new Method[0] : object.getClass().getMethods()) {
       if (method.getName().equals(call.name()) && RmiStub.signatureOf(method) == call.variant()) {
@@ -172,19 +186,20 @@ final class Rmi {
         return method.invoke(object, call.values());
       }
     }
-    throw new InvocationTargetException(new NoSuchObjectException("no such object in table"));
+    throw new NoSuchObjectException("no such object in table");
   }
 
   private static Throwable asRemoteError(Throwable error) {
-    Throwable sent =
-        switch (error) {
-          case NoSuchObjectException missing -> missing;
-          case RemoteException remote ->
-              new ServerException("RemoteException occurred in server thread", remote);
-          case Error fatal -> new ServerError("Error occurred in server thread", fatal);
-          default -> error;
-        };
-    // The names of the JDK's generated frames differ from run to run.
+    return switch (error) {
+      case RemoteException remote ->
+          new ServerException("RemoteException occurred in server thread", remote);
+      case Error fatal -> new ServerError("Error occurred in server thread", fatal);
+      default -> error;
+    };
+  }
+
+  /** The names of the JDK's generated frames differ from run to run. */
+  private static Throwable withOwnFrames(Throwable sent) {
     for (Throwable cause : Failures.causesOf(sent)) {
       cause.setStackTrace(
           Arrays.stream(cause.getStackTrace())

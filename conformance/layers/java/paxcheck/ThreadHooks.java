@@ -16,7 +16,6 @@ public final class ThreadHooks {
   private static final String THREAD = "java.lang.Thread";
   private static final String VIRTUAL = "java.lang.VirtualThread";
   private static final String POOL = "java.util.concurrent.ForkJoinPool";
-  private static final int MAX_ID = 500_000;
 
   private ThreadHooks() {}
 
@@ -59,9 +58,7 @@ public final class ThreadHooks {
 
   @Replaces(THREAD)
   public static long threadId(Thread thread) {
-    Threads.Fiber fiber = threads().fiberOf(thread);
-    fiber.id = fiber.id == 0 ? Runner.current.chance.of("Thread").nextInt(1, MAX_ID) : fiber.id;
-    return fiber.id;
+    return threads().fiberOf(thread).id;
   }
 
   @Replaces(THREAD)
