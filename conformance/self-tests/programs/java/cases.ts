@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { beforeAll, onTestFailed } from 'vitest';
+import { beforeAll, onTestFailed, onTestFinished } from 'vitest';
 import { formatCommand } from '../../../../src/base/shell.js';
 import { prepareProgram } from '../../../../src/cli/drive/program/program.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
@@ -65,11 +65,15 @@ class Tools {
 const ADAPTER = `//SOURCES .
 public class Adapter implements paxcheck.Program {
   public int nodeOf(String host, int port) { return port == ${PORT} ? 0 : port == 1 ? NOBODY : -1; }
-  public void start(paxcheck.Node node) {
-    node.onRequest = name -> {
+  public void start(paxcheck.Node node) throws Exception {
+    node.onRequest = request -> {
+      String[] words = request.split("\\n");
+      String name = words[0];
+      words[0] = "${PORT}";
       Class.forName(name + "$Before").getMethod("run", paxcheck.Node.class).invoke(null, node);
-      node.run(name, ${PORT});
+      node.run(name, (Object[]) words);
     };
+    if (System.getenv("AT_START") != null) node.onRequest.handle(System.getenv("AT_START"));
   }
 }`;
 
@@ -97,9 +101,9 @@ export class CaseNode extends LoneProgram {
     return join(this.disks, `${this.id}-${run}`, 'n1');
   }
 
-  /** Runs `main` in this start, lets `ms` pass, and returns the printed lines. */
-  runMain(ms?: number): Promise<string[]> {
-    return this.request(this.className, ms);
+  /** Runs `main` with `words` after the port, lets `ms` pass, and returns the printed lines. */
+  runMain(ms?: number, words: readonly unknown[] = []): Promise<string[]> {
+    return this.request([this.className, ...words].join('\n'), ms);
   }
 }
 
@@ -134,6 +138,19 @@ export class Cases {
     const node = new CaseNode(join(this.folder, 'disks'), this.probe, this.classOf(each));
     await node.start();
     return node;
+  }
+
+  /** Returns a node that has yet to start, in a JVM of its own behind the command `launcher`. */
+  launch(each: Case, launcher: readonly string[] = []): CaseNode {
+    const folder = temporaryFolder();
+    const probe = new Probe(`exec ${formatCommand([...launcher, ...this.command])}`, folder);
+    onTestFinished(() => probe.stop());
+    return new CaseNode(join(folder, 'disks'), probe, this.classOf(each));
+  }
+
+  /** Like `launch`, but the node runs `main` at each start. */
+  launchAtStart(each: Case): CaseNode {
+    return this.launch(each, ['env', `AT_START=${this.classOf(each)}`]);
   }
 
   /** The next test gets a new one. */

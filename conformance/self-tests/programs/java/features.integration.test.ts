@@ -84,6 +84,158 @@ const DEFINED: Record<string, Case> = {
       while (System.currentTimeMillis() < end) Thread.yield();
       print("done");`,
   },
+  'a long loop that computes': {
+    main: 'long sum = 0; for (long left = 300_000; left > 0; ) sum += left--; print(sum);',
+  },
+  'a long loop in a static initializer': {
+    members: 'static long sum; static { while (sum < 500_000) sum += 1; }',
+    main: 'print(sum);',
+  },
+  'static fields and system properties': {
+    members: 'static int count;',
+    main: `
+      print(++count, System.getProperty("mode"));
+      System.setProperty("mode", "set");
+      System.setOut(new PrintStream(OutputStream.nullOutputStream()));
+      pause(5);
+      print("unseen");`,
+  },
+  'thread-local values': {
+    main: `
+      var own = ThreadLocal.withInitial(() -> "fresh");
+      var inherited = new InheritableThreadLocal<String>();
+      own.set("main");
+      inherited.set("main");
+      spawn(() -> print(own.get(), inherited.get())).join();`,
+  },
+  loggers: {
+    main: `
+      Logger.getLogger("").removeHandler(Logger.getLogger("").getHandlers()[0]);
+      Logger log = Logger.getLogger("a.b");
+      print(log.getHandlers().length, log.getLevel(), log.isLoggable(Level.FINE));
+      log.addHandler(new StreamHandler() {
+        public void publish(LogRecord record) { print(record.getLevel(), record.getMessage()); }
+      });
+      log.setLevel(Level.FINE);
+      pause(5);
+      log.fine("seen");
+      log.finer("unseen");`,
+  },
+  "a logger's file": {
+    main: `
+      Logger log = Logger.getLogger("x");
+      log.setUseParentHandlers(false);
+      log.addHandler(new FileHandler("node.log"));
+      pause(5);
+      log.info("hello");
+      print(Files.readString(Path.of("node.log")).contains("hello"), new File("node.log.1").exists());`,
+  },
+  'files of java.io': {
+    main: `
+      new File("data/a").mkdirs();
+      try (var file = new RandomAccessFile(new File("data/a/x").getAbsolutePath(), "rw")) {
+        file.getChannel().lock();
+        file.writeBytes("one");
+        pause(5);
+        file.getFD().sync();
+      }
+      print(new File("data/a/x").renameTo(new File("data/a/y")), new File("data/a").delete());
+      print(new Scanner(new File("data/a/y").getCanonicalFile()).next(), new File("data/a/y").length());
+      try (var all = Files.walk(Path.of("data"))) { print(all.toList()); }
+      attempt(() -> new FileReader("data/a/x"));`,
+  },
+  "a socket's timeout and options": {
+    main: `
+      try (var server = new ServerSocket(port, 0, LOOPBACK); var client = new Socket("localhost", port)) {
+        client.setSoTimeout(20);
+        client.setTcpNoDelay(true);
+        client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        print(client.getTcpNoDelay(), client.getSoLinger(), client.getKeepAlive());
+        print(client.getOption(StandardSocketOptions.TCP_NODELAY), server.accept().getInetAddress().getHostAddress());
+        attempt(() -> client.getInputStream().read());
+      }`,
+  },
+  'object streams in both directions': {
+    members: 'record Vote(int ballot, List<String> values) implements Serializable {}',
+    main: `
+      var server = new ServerSocket(port, 0, LOOPBACK);
+      spawn(() -> {
+        Socket socket = server.accept();
+        var out = new ObjectOutputStream(socket.getOutputStream());
+        out.writeObject(new ObjectInputStream(socket.getInputStream()).readObject());
+        socket.close();
+      });
+      var socket = new Socket("localhost", port);
+      var in = new ObjectInputStream(socket.getInputStream());
+      pause(5);
+      new ObjectOutputStream(socket.getOutputStream()).writeObject(new Vote(1, List.of("x")));
+      print(in.readObject());
+      attempt(in::readObject);`,
+  },
+  "a packet's length": {
+    main: `
+      var socket = new DatagramSocket(port, LOOPBACK);
+      var packet = new DatagramPacket(new byte[9], 2, 4);
+      for (String text : List.of("a", "abcdef", "set", "abc")) {
+        if (text.equals("set")) packet.setLength(2);
+        socket.send(new DatagramPacket(text.getBytes(), text.length(), LOOPBACK, port));
+        socket.receive(packet);
+        print(new String(packet.getData(), packet.getOffset(), packet.getLength()), packet.getPort() == port);
+      }`,
+  },
+  HttpURLConnection: {
+    main: `
+      var server = new ServerSocket(port, 0, LOOPBACK);
+      spawn(() -> {
+        for (;;) try (Socket socket = server.accept()) {
+          var lines = new Scanner(socket.getInputStream());
+          String first = lines.nextLine();
+          while (!lines.nextLine().isEmpty()) {}
+          pause(5);
+          String head = "HTTP/1.1 200 OK\\r\\nContent-Length: " + first.length() + "\\r\\n\\r\\n";
+          socket.getOutputStream().write((head + first).getBytes());
+        }
+      });
+      for (String path : List.of("/a", "/b")) {
+        var call = (HttpURLConnection) URI.create("http://localhost:" + port + path).toURL().openConnection();
+        print(call.getResponseCode(), new String(call.getInputStream().readAllBytes()));
+      }`,
+  },
+  RMI: {
+    members: `
+      public interface Service extends Remote { Object call(String what, Service back, List<Integer> list) throws Exception; }
+      static class Server extends UnicastRemoteObject implements Service {
+        Server() throws RemoteException {}
+        public Object call(String what, Service back, List<Integer> list) throws Exception {
+          pause(5);
+          return switch (what) {
+            case "add" -> list.add(1) ? list : null;
+            case "back" -> back.call("add", null, list);
+            case "host" -> getClientHost();
+            case "remote" -> throw new RemoteException();
+            case "missing" -> throw new NoSuchObjectException("of another call");
+            case "unsendable" -> new Object();
+            default -> throw new IllegalStateException();
+          };
+        }
+      }`,
+    main: `
+      String url = "//localhost:" + port + "/service";
+      attempt(() -> Naming.lookup(url));
+      LocateRegistry.createRegistry(port);
+      attempt(() -> Naming.lookup(url));
+      var server = new Server();
+      Naming.bind(url, server);
+      attempt(() -> Naming.bind(url, server));
+      var stub = (Service) Naming.lookup(url);
+      var list = new ArrayList<Integer>();
+      print(stub.call("add", null, list), stub.call("back", new Server(), list), list, stub.equals(Naming.lookup(url)));
+      print(stub.call("host", null, null));
+      for (String what : List.of("remote", "missing", "unsendable", "other")) attempt(() -> stub.call(what, null, null));
+      attempt(() -> stub.call("add", null, new ArrayList<>(list).subList(0, 0)));
+      UnicastRemoteObject.unexportObject(server, true);
+      attempt(() -> stub.call("add", null, list));`,
+  },
 };
 
 /** Java leaves open what these print, but a replay needs the same again. */
@@ -121,8 +273,34 @@ const REPEATED: Record<string, Case> = {
   },
 };
 
+/** For real, these would leave the loopback interface, or go to another stream. */
+const SIMULATED: Record<string, Case & { prints: string[] }> = {
+  'a multicast datagram reaches the members of its group': {
+    main: `
+      InetAddress group = InetAddress.getByName("230.0.0.1");
+      MulticastSocket first = new MulticastSocket(port), second = new MulticastSocket(port);
+      first.joinGroup(group);
+      second.joinGroup(new InetSocketAddress(group, 0), null);
+      for (int round = 0; round < 2; round++) {
+        new DatagramSocket().send(new DatagramPacket(new byte[1], 1, group, port));
+        for (var socket : List.of(first, second)) {
+          socket.setSoTimeout(20);
+          attempt(() -> socket.receive(new DatagramPacket(new byte[1], 1)));
+        }
+        if (round == 0) first.leaveGroup(group);
+      }`,
+    prints: ['ok', 'ok', 'SocketTimeoutException', 'ok'],
+  },
+  "standard output's descriptor does not reach paxcheck's answers": {
+    main: 'new PrintStream(new FileOutputStream(FileDescriptor.out), true).println("direct");',
+    prints: ['direct'],
+  },
+};
+
 describe.skipIf(!canRunJava)('features of the JDK', () => {
-  const cases = new Cases([...Object.values(DEFINED), ...Object.values(REPEATED)]);
+  const cases = new Cases(
+    [DEFINED, REPEATED, SIMULATED].flatMap((table) => Object.values<Case>(table)),
+  );
 
   /** Returns what the case prints at its first start, after a crash, and in a later run. */
   async function runThrice(each: Case): Promise<string[][]> {
@@ -141,10 +319,27 @@ describe.skipIf(!canRunJava)('features of the JDK', () => {
     expect(await runThrice(each)).toEqual([real, real, real]);
   });
 
+  test.each(Object.entries(SIMULATED))('%s', async (_, each) => {
+    expect(await runThrice(each)).toEqual([each.prints, each.prints, each.prints]);
+  });
+
   test.each(Object.entries(REPEATED))('%s: the same in each run', async (_, each) => {
     const [first, afterCrash, later] = await runThrice(each);
     expect(first).not.toEqual([]);
     expect(afterCrash).toHaveLength(first!.length);
     expect(later).toEqual(first);
+  });
+
+  test('a run prints the same alone and after a hundred that crashed midway', async () => {
+    const repeated = Object.values(REPEATED);
+    const others = Object.values(DEFINED);
+    const run = async (each: Case, ms?: number) => (await cases.start(each)).runMain(ms);
+    const alone: string[][] = [];
+    for (const each of repeated) {
+      cases.endJvm();
+      alone.push(await run(each));
+    }
+    for (let count = 0; count < 100; count++) await run(others[count % others.length]!, count % 7);
+    for (const [index, each] of repeated.entries()) expect(await run(each)).toEqual(alone[index]);
   });
 });

@@ -89,18 +89,21 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
       expectNone(await simulate(steps, { loses: () => true }), 'without any message');
     });
 
-    test.each(scenariosFor(language, TRANSFERS))('%s, or fails if messages are lost', async (_, steps) => {
-      const faultless = new SimulatedCluster(adapter, {});
-      await play(faultless, steps);
-      expect(faultless.sentCount).toBeGreaterThan(1);
-      for (let lost = 0; lost < faultless.sentCount; lost++) {
-        const single = await simulate(steps, { loses: (position) => position === lost });
-        expectNone(single, `without message ${lost}`);
-        const cut = await simulate(steps, { loses: (position) => position >= lost });
-        expectAtMostFailure(cut, `without the messages from ${lost} on`);
-      }
-      for (let seed = 1; seed <= RANDOM_SCHEDULES; seed++)
-        expectAtMostFailure(await simulate(steps, randomFaults(seed)), `with seed ${seed}`);
-    });
+    test.each(scenariosFor(language, TRANSFERS))(
+      '%s, or fails if messages are lost',
+      async (_, steps) => {
+        const faultless = new SimulatedCluster(adapter, {});
+        await play(faultless, steps);
+        expect(faultless.sentCount).toBeGreaterThan(1);
+        for (let lost = 0; lost < faultless.sentCount; lost++) {
+          const single = await simulate(steps, { loses: (position) => position === lost });
+          expectNone(single, `without message ${lost}`);
+          const cut = await simulate(steps, { loses: (position) => position >= lost });
+          expectAtMostFailure(cut, `without the messages from ${lost} on`);
+        }
+        for (let seed = 1; seed <= RANDOM_SCHEDULES; seed++)
+          expectAtMostFailure(await simulate(steps, randomFaults(seed)), `with seed ${seed}`);
+      },
+    );
   });
 });

@@ -1,0 +1,192 @@
+// What blames a Java program, what a lost call explains, and what is a limit of the layer.
+
+import { describe, expect, test } from 'vitest';
+import { type Case, Cases } from './cases.js';
+import { canRunJava } from './jdk.js';
+
+const READ_FROM_CLOSED = `
+  var server = new ServerSocket(port);
+  var socket = new Socket("localhost", port);
+  server.accept().close();`;
+const SERVICE =
+  'public interface Service extends Remote { void call(Object value) throws RemoteException; }';
+const calling = (body: string, value = 'null'): Case => ({
+  members: SERVICE,
+  main: `Service service = value -> { ${body} };
+    ((Service) UnicastRemoteObject.exportObject(service, 0)).call(${value});`,
+});
+
+const BLAMED: [string, Case, RegExp][] = [
+  [
+    'an exception in main, with the frames of the program alone',
+    { main: 'List.of().get(0);' },
+    /^java.lang.ArrayIndexOutOfBoundsException.*\n {2}at Case0.main\(Case0.java:3\)(\n {2}at Adapter.*)*$/,
+  ],
+  ['a failed assertion', { main: 'assert port == 0 : "why";' }, /^java.lang.AssertionError: why/],
+  ['an exception in a thread', { main: 'spawn(() -> Integer.parseInt("x"));' }, /NumberFormat/],
+  [
+    'an exception in a virtual thread',
+    { main: 'Thread.startVirtualThread(() -> Integer.parseInt("x"));' },
+    /NumberFormat/,
+  ],
+  [
+    "an exception in an executor's thread",
+    { main: 'Executors.newCachedThreadPool().execute(() -> Integer.parseInt("x"));' },
+    /NumberFormat/,
+  ],
+  ['endless recursion', { main: 'main(args);' }, /^java.lang.StackOverflowError/],
+  ['an IOException without a lost call', { main: 'throw new IOException("own");' }, /own/],
+  [
+    'a missing file, even after a lost call',
+    { main: 'attempt(() -> new Socket("localhost", port)); new FileReader("missing");' },
+    /FileNotFoundException: .*missing/,
+  ],
+  [
+    'a bug in handling the end of a connection',
+    {
+      main: `${READ_FROM_CLOSED} new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine().trim();`,
+    },
+    /NullPointerException/,
+  ],
+  ['a bug in a remote method', calling('Integer.parseInt("x");'), /NumberFormat/],
+  [
+    'a failed assertion in a remote method',
+    calling('assert false : "why";'),
+    /AssertionError: why/,
+  ],
+  ['an argument that cannot be sent', calling('', 'new Object()'), /NotSerializableException/],
+  [
+    'an exit with an error',
+    { main: 'print("no quorum"); System.exit(3);' },
+    /^the program exits with status 3 after printing: no quorum\n {2}at Case\d+.main/,
+  ],
+];
+
+const SPARED: Record<string, Case> = {
+  'a refused connection': { main: 'new Socket("localhost", port);' },
+  'an address at which nobody listens': { main: 'new Socket("localhost", 1);' },
+  'the end of a connection, as the cause of another exception': {
+    main: `${READ_FROM_CLOSED} spawn(() -> new ObjectInputStream(socket.getInputStream()));`,
+  },
+  'a timeout': { main: 'new CompletableFuture<>().get(1, TimeUnit.SECONDS);' },
+  'a registry that has not started': { main: 'Naming.lookup("//localhost:" + port + "/peer");' },
+  "a peer's own lost call": calling('throw new RemoteException();'),
+  'an exception that a future keeps': {
+    main: 'Executors.newCachedThreadPool().submit(() -> Integer.parseInt("x"));',
+  },
+  'an exception that its own handler takes': {
+    main: 'Thread.setDefaultUncaughtExceptionHandler((t, e) -> print("taken")); spawn(() -> Integer.parseInt("x"));',
+  },
+};
+
+const LIMITS: [string, Case, RegExp][] = [
+  ['a selector', { main: 'java.nio.channels.Selector.open();' }, /NIO.*--template cluster/],
+  ['a channel', { main: 'java.nio.channels.ServerSocketChannel.open();' }, /NIO/],
+  [
+    'an asynchronous channel',
+    { main: 'java.nio.channels.AsynchronousSocketChannel.open();' },
+    /NIO/,
+  ],
+  ['HttpServer', { main: 'com.sun.net.httpserver.HttpServer.create();' }, /NIO/],
+  ['HttpClient', { main: 'java.net.http.HttpClient.newHttpClient();' }, /NIO/],
+  [
+    'a subprocess, even if the program catches the error',
+    {
+      main: 'try { Runtime.getRuntime().exec(new String[] {"true"}); } catch (Throwable error) {}',
+    },
+    /a subprocess.*\n {2}at Case\d+.main/,
+  ],
+  ['a native library', { main: 'System.loadLibrary("missing");' }, /a native library/],
+  ['a link', { main: 'Files.createSymbolicLink(Path.of("a"), Path.of("b"));' }, /a link/],
+  [
+    'an unknown address',
+    { main: 'new Socket("localhost", 9);' },
+    /localhost:9, for which `nodeOf`/,
+  ],
+  [
+    'a sleep in a static initializer',
+    { members: 'static { pause(10); }', main: '' },
+    /a wait inside a static initializer/,
+  ],
+  [
+    'Object.wait in a static initializer',
+    {
+      members:
+        'static { Object lock = new Object(); synchronized (lock) { attempt(lock::wait); } }',
+      main: '',
+    },
+    /waits outside the simulation.*\n.*\n.*<clinit>/,
+  ],
+  [
+    'threads that never all wait',
+    {
+      main: 'var queue = new SynchronousQueue<Integer>(); spawn(() -> { for (;;) queue.take(); }); for (;;) queue.put(1);',
+    },
+    /keep each other busy/,
+  ],
+  [
+    'endless computation',
+    { main: 'LongStream.iterate(0, i -> i + 1).sum();' },
+    /computes for seconds.*\n {2}at Case\d+/,
+  ],
+];
+
+const EXITS: Case = {
+  main: `
+    spawn(() -> { pause(5); print("a thread goes on"); });
+    try { System.exit(0); } finally { print("finally"); }`,
+};
+const CRASHES: Case = {
+  main: 'try { print("waits"); pause(60_000); } finally { print("finally"); }',
+};
+const LOOKS_UP = SPARED['a registry that has not started']!;
+
+describe.skipIf(!canRunJava)('a Java node', () => {
+  const cases = new Cases([
+    ...[...BLAMED, ...LIMITS].map(([, each]) => each),
+    ...Object.values(SPARED),
+    EXITS,
+    CRASHES,
+  ]);
+
+  test.each(BLAMED)('is blamed for %s', async (_, each, message) => {
+    const node = await cases.start(each);
+    await node.runMain();
+    expect(node.uncaught.take()).toEqual([expect.stringMatching(message)]);
+  });
+
+  test.each(Object.entries(SPARED))('is not blamed for %s', async (_, each) => {
+    const node = await cases.start(each);
+    await node.runMain();
+    expect(node.uncaught.take()).toEqual([]);
+  });
+
+  test('is not blamed for a registry that is missing at its first start', async () => {
+    const node = cases.launchAtStart(LOOKS_UP);
+    await node.start();
+    expect(node.uncaught.take()).toEqual([]);
+  });
+
+  test.each(LIMITS)('reaches a limit at %s', async (_, each, advice) => {
+    const result = (await cases.start(each)).runMain();
+    await expect(result).rejects.toThrow(new RegExp(`a limit: .*${advice.source}`));
+    cases.endJvm();
+  });
+
+  test('ends at System.exit, and starts again', async () => {
+    const node = await cases.start(EXITS);
+    const notice = ['paxcheck: the program has exited with 0.'];
+    expect([await node.runMain(), await node.runMain()]).toEqual([notice, []]);
+    await node.restart();
+    expect(await node.runMain()).toEqual(notice);
+  });
+
+  test('runs no finally block at a crash, and shows none at the end of its run', async () => {
+    const node = await cases.start(CRASHES);
+    expect([await node.runMain(), await node.restart(), await node.start()]).toEqual([
+      ['waits'],
+      [],
+      [],
+    ]);
+  });
+});

@@ -1,0 +1,123 @@
+// What the adapter of a Java store, or of a replicated log with roles, tells paxcheck.
+
+import { describe, expect, test } from 'vitest';
+import { type Case, Cases } from './cases.js';
+import { canRunJava } from './jdk.js';
+
+const UNUSED: Case = { main: '' };
+
+/** A value says what the operation does. A read does what the latest write was given. */
+const STORE = `//SOURCES .
+public class Adapter implements paxcheck.Store {
+  String latest;
+  public int nodeOf(String host, int port) { return 0; }
+  public void start(paxcheck.Node node) {}
+  static Object act(String value) throws Exception {
+    switch (String.valueOf(value)) {
+      case "lost": throw new java.net.SocketTimeoutException();
+      case "refused": throw new Failed("no leader");
+      case "wrong": throw new AssertionError();
+      case "bytes": return value.getBytes();
+      case "optional": return java.util.Optional.of(value);
+      case "absent": return java.util.Optional.empty();
+      case "slow": for (int i = 0; i < 30; i++) Thread.sleep(1000);
+      default: return value;
+    }
+  }
+  public void put(paxcheck.Node node, String value) throws Exception { act(latest = value); }
+  public Object get(paxcheck.Node node) throws Exception { return act(latest); }
+  public boolean compareAndSet(paxcheck.Node node, String expected, String value) throws Exception {
+    act(value);
+    return java.util.Objects.equals(expected, latest);
+  }
+}`;
+
+const write = (value: string, op = 'a') => ({ op, does: 'write', value });
+const swap = (expected: string | null, value: string) => ({
+  op: 'a',
+  does: 'compare-and-set',
+  expected,
+  value,
+});
+const READ = { op: 'a', does: 'read' };
+
+describe.skipIf(!canRunJava)('an operation of a Java store', () => {
+  const cases = new Cases([UNUSED], { 'Adapter.java': STORE });
+
+  test('is judged as a register', async () => {
+    expect(await (await cases.start(UNUSED)).hello()).toMatchObject({
+      profiles: ['register'],
+      complete: ['returned'],
+    });
+  });
+
+  test.each([
+    [[write('x')], 'returned', {}],
+    [[write('lost')], 'unknown', {}],
+    [[write('refused')], 'failed', {}],
+    [[READ], 'returned', { value: null }],
+    [[write('x'), READ], 'returned', { value: 'x' }],
+    [[write(''), READ], 'returned', { value: null }],
+    [[write('bytes'), READ], 'returned', { value: 'bytes' }],
+    [[write('optional'), READ], 'returned', { value: 'optional' }],
+    [[write('absent'), READ], 'returned', { value: null }],
+    [[write('lost'), READ], 'failed', {}],
+    [[swap(null, 'y')], 'returned', { applied: true }],
+    [[swap('x', 'y')], 'returned', { applied: false }],
+    [[swap('x', 'lost')], 'unknown', {}],
+    [[swap('x', 'refused')], 'failed', {}],
+  ])('%j ends as %s %j', async (operations, kind, fields) => {
+    const node = await cases.start(UNUSED);
+    for (const operation of operations) await node.operate(operation);
+    expect(node.events).toHaveLength(operations.length);
+    expect(node.events.at(-1)).toEqual({ kind, op: 'a', ...fields });
+  });
+
+  test('does not hide a failed assertion', async () => {
+    const node = await cases.start(UNUSED);
+    await node.operate(write('wrong'));
+    expect(node.events).toEqual([]);
+    expect(node.uncaught.take()).toEqual([expect.stringMatching(/^java.lang.AssertionError/)]);
+  });
+
+  test('overlaps with three others, and a fifth fails at once', async () => {
+    const node = await cases.start(UNUSED);
+    for (const op of 'abcde') await node.operate(write('slow', op), 0);
+    expect(node.events.splice(0)).toEqual([{ kind: 'failed', op: 'e' }]);
+    await node.wait(31_000);
+    expect(node.events).toEqual(['a', 'b', 'c', 'd'].map((op) => ({ kind: 'returned', op })));
+  });
+});
+
+const LOG = `//SOURCES .
+import java.util.*;
+public class Adapter implements paxcheck.Program {
+  static class Replica { private final Map<Integer, String> log = new TreeMap<>(); }
+  public int nodeOf(String host, int port) { return 0; }
+  public Map<String, ?> options() {
+    return Map.of("name", "log", "profiles", List.of("multi"), "nodeRoles", Map.of("proposer", 2, "acceptor", 3));
+  }
+  public void start(paxcheck.Node node) throws Exception {
+    new Replica();
+    Map<Integer, String> log = node.field(node.instances(Replica.class).get(0), "log");
+    node.onRequest = request -> log.put(Integer.valueOf(request.split("=")[0]), request.split("=")[1]);
+    node.onStep = () -> log.forEach((slot, value) -> node.decided(value, slot));
+  }
+}`;
+
+describe.skipIf(!canRunJava)('the adapter of a replicated log in Java', () => {
+  const cases = new Cases([UNUSED], { 'Adapter.java': LOG });
+  const decided = (slot: number, value: string) => ({ kind: 'decided', slot, value });
+
+  test('declares its roles in the order of their names', async () => {
+    const hello = await (await cases.start(UNUSED)).hello();
+    expect(hello).toMatchObject({ profiles: ['multi'], implementation: { name: 'log' } });
+    expect(JSON.stringify(hello)).toContain('"nodeRoles":{"acceptor":3,"proposer":2}');
+  });
+
+  test('reports a slot once, and again if its value changes', async () => {
+    const node = await cases.start(UNUSED);
+    for (const request of ['1=x', '2=x', '1=y']) await node.request(request);
+    expect(node.events).toEqual([decided(1, 'x'), decided(2, 'x'), decided(1, 'y')]);
+  });
+});
