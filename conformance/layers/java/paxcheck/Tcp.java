@@ -17,6 +17,9 @@ final class Tcp {
   /** How often an idle connection checks that its peer still exists. */
   private static final int KEEPALIVE_MS = 15_000;
 
+  /** Retries must not exceed what a step may send, so further ones wait for the next timer. */
+  private static final int MAX_RETRIED_BYTES = 250_000;
+
   /** For each port, the connections that wait to be accepted. */
   final Map<Integer, Deque<Stream>> listeners = new HashMap<>();
 
@@ -153,7 +156,9 @@ final class Tcp {
       Runnable retry =
           () -> {
             timers.remove(name);
-            listWatched(needsAnswer).forEach(Connection::retry);
+            listWatched(needsAnswer).stream()
+                .takeWhile(_ -> runner.host.countSentBytes() < MAX_RETRIED_BYTES)
+                .forEach(Connection::retry);
           };
       runner.host.setTimer(name, delayMs, retry);
     }
