@@ -53,6 +53,7 @@ export class Terms {
   /** Where the user writes declarations. */
   get place(): string {
     if (this.noun === 'module') return "the module's exports";
+    if (this.hello.caps?.sockets === true) return "the adapter's options";
     return this.hello.hostVersion === undefined ? 'the answer to hello' : 'the options of serve';
   }
 

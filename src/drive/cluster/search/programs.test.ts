@@ -190,6 +190,13 @@ describe('safety comes first', () => {
     expect(answersOf(report).Safety).toMatch(/^not tested/);
   });
 
+  test('nodes that stay busy without a decision have their last steps shown', async () => {
+    const report = await drive({ isMute: true }, { runs: 600, quietSteps: 5 });
+    const text = describeClusterReport(report).join('\n');
+    expect(text).toMatch(/^INCONCLUSIVE.*Ends in:/s);
+    expect(text).not.toContain('--max-seconds');
+  });
+
   test('so is one that runs out of time first', async () => {
     const caps = { mayStoreNothing: true };
     const report = await drive({ isMute: true, caps }, { isLate: () => true });
