@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { withoutSearchForHarm } from '../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createThreeNodeHarness,
+  withoutSearchForHarm,
+} from '../../../conformance/subjects/nodes/test-cluster.js';
 import {
   type NodeRoles,
   LAYOUTS,
@@ -14,6 +17,8 @@ import { openHosts } from './hosts.js';
 import { Layout } from './layout.js';
 import { describeClusterReport } from './report/report-text.js';
 import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
+import { createPlainNetwork } from './search/plain-network.js';
+import { Waves } from './simulation/policies/waves.js';
 
 const SHORT = { schedules: 1, runs: 0, shrinkRuns: 0 };
 const TEXTBOOK = separateRoles({ profile: 'synod', nodeRoles: LAYOUTS.textbook });
@@ -223,6 +228,52 @@ test.each([
   expect(findings[0]!.rule).toBe('stuck');
   expect(next.join().includes('distinguished learner')).toBe(isTold);
 });
+
+/** Every message goes to the node `relay`, which passes it on. */
+function throughRelay(module: NodeModule): NodeModule {
+  type Wrapped = { from: string; to: string; message: never };
+  return {
+    ...module,
+    async createNode(init) {
+      if (init.node === 'relay')
+        return {
+          propose: () => undefined,
+          deliver: (wrapped: Wrapped) => ({ out: [{ to: wrapped.to, message: wrapped }] }),
+          fire: () => undefined,
+        };
+      const node = await module.createNode(init);
+      async function wrap(step: Effects | Promise<Effects>): Promise<Effects> {
+        const effects = (await step) as { out?: { to: string }[] } | undefined;
+        const out = effects?.out?.map((sent) => ({
+          to: 'relay',
+          message: { ...sent, from: init.node },
+        }));
+        return { ...effects, out: out ?? [] };
+      }
+      return {
+        start: () => wrap(node.start?.()),
+        propose: (value) => wrap(node.propose(value)),
+        deliver: ({ message, from }: Wrapped) => wrap(node.deliver(message, from)),
+        fire: (timer) => wrap(node.fire?.(timer)),
+      };
+    },
+  };
+}
+
+test.each([true, false])(
+  'a group decides through a relay if it is shared: %s',
+  async (isShared) => {
+    const nodeRoles: NodeRoles = { ...LAYOUTS.textbook, relay: [] };
+    const module = throughRelay(separateRoles({ profile: 'synod', nodeRoles }));
+    const harness = await createThreeNodeHarness(module, { nodes: Object.keys(nodeRoles).length });
+    const network = createPlainNetwork(harness, await harness.createCluster());
+    network.sharesRelays = isShared;
+    const waves = new Waves(network);
+    await network.perform({ do: 'propose', node: 'p1', value: 'x' });
+    await waves.spread(['p1', 'a1', 'a2'], 20);
+    expect(network.cluster.recorder.events.some(({ kind }) => kind === 'decided')).toBe(isShared);
+  },
+);
 
 test('a node without a role, such as a relay, is accepted, and needed in every outage', async () => {
   const nodeRoles: NodeRoles = { ...LAYOUTS.textbook, relay: [] };
