@@ -38,7 +38,10 @@ final class Client {
   boolean passOnRequest() {
     Node.Handler handler = runner.node.onRequest;
     if (waiting != null && handler == null && runner.hasStarted) {
-      runner.failures.limit("a request, since `start` has not set `node.onRequest`");
+      runner.failures.limit(
+          "a request, since `start` has not set `node.onRequest`. If the program proposes a value"
+              + " of its own, set an empty handler, and report that value with"
+              + " node.report(\"propose\", \"value\", value)");
     }
     if (waiting == null || handler == null || openCount > 0 || runner.hasExited || isPatient()) {
       return false;
