@@ -48,7 +48,7 @@ describe('paxcheck drive', () => {
       );
       expect(stdout).toContain('vote-monotone, with the inputs accept(2, y); accept(1, x)');
       expect(stdout).toMatch(
-        /\nReproduce: paxcheck drive --length 3 --module .*seed\.js\nSequence: {2}paxcheck drive --inputs "accept\(2, y\); accept\(1, x\); prepare\(3\)" --module .*seed\.js/,
+        /\nReproduce: paxcheck drive --length 3 --module .*seed\.js"?\nSequence: {2}paxcheck drive --inputs "accept\(2, y\); accept\(1, x\); prepare\(3\)" --module .*seed\.js/,
       );
       expect(stdout).toContain("The leaders in this run are paxcheck's");
       expect(stdout).not.toContain('Rules:');
