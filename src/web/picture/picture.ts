@@ -7,6 +7,7 @@ import type { SceneNode } from '../cluster/scene.js';
 import { ballotLabel, valueColour, valueLabel } from '../diagram/labels.js';
 import type { Playback } from '../playback/playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
+import type { Delivery } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { acceptorsDownAfter } from '../run/traffic.js';
 import { type Envelope, envelopesAt } from './envelopes.js';
@@ -69,6 +70,10 @@ export interface PictureSource {
   readonly hidesIdleLeaders: boolean;
   /** An acceptor whose promise would give away a lesson's answer. */
   readonly concealedAcceptor?: number | undefined;
+  /** The waiting request that a question names. It has its label while it is in flight. */
+  readonly namedRequest?: Delivery | undefined;
+  /** Hides how many replies a leader lacks, its quorum, and the report that it used. */
+  readonly concealsProgress?: boolean | undefined;
 }
 
 interface StoredState {
