@@ -45,15 +45,17 @@ describe.skipIf(PAGE_PATH === undefined)('node models in Chromium (npm run test:
     await openTrace(ownPage, 'stuck.json', JSON.stringify({ ...report, violation }));
     await ownPage.getByRole('heading', { name: 'Silent is out of reach after 1 step' }).waitFor();
     const explanation = ownPage.getByText(`${stuck.statement} ${stuck.hint}`);
-    expect(await explanation.count()).toBe(0);
-    await ownPage.getByRole('button', { name: 'Step ▶' }).click();
     await explanation.waitFor();
+    await ownPage.keyboard.press('Home');
+    await explanation.waitFor({ state: 'detached' });
     await ownPage.close();
   });
 
-  it('steps through a counterexample, and shows markup as text', async () => {
+  it('opens a counterexample at its violation, steps through it, and shows markup as text', async () => {
     await openTrace(page, 'saved.json', REPORT);
     await page.getByRole('heading', { name: 'Silent is violated after 2 steps' }).waitFor();
+    await page.getByRole('heading', { name: 'Step 2: Silent is violated' }).waitFor();
+    await page.keyboard.press('Home');
     await page.getByRole('button', { name: 'Step ▶' }).click();
     await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: 'Step 2: Silent is violated' }).waitFor();

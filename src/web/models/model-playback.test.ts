@@ -27,6 +27,11 @@ describe('the playback of a node model', () => {
     ]);
   });
 
+  it('opens a counterexample at its violation, and a witness at its start', () => {
+    const runs = runsOf(pingReport()).map(playbackOfModelRun);
+    expect(runs.map(({ openingStep }) => openingStep)).toEqual([2, 0]);
+  });
+
   it('links a delivery to its sending, and marks the last step', () => {
     expect(playbackOfModelRun(runsOf(pingReport())[0]!).rows).toMatchObject([
       { sentence: 'c takes step ping; sends ping(1) to s1, s2', laneIndex: 0, violations: [] },

@@ -196,7 +196,7 @@ export function playbackOfModelRun(run: ModelRun): GeneralRun {
       : `${run.stuckText === '' ? run.kind : 'STUCK'}: ${outcomeOf(run)} ${when}`,
     subject: run.modelName,
     isFailure: run.kind === 'Counterexample',
-    openingStep: 0,
+    openingStep: run.kind === 'Counterexample' ? rows.length : 0,
     describeStep: (cursor) => describeStep(run, cursor),
     sceneAt: (cursor) => sceneOf(run, cursor, network[cursor - 1]),
   };
