@@ -39,7 +39,8 @@ interface FaultContext {
 export function findFaults(run: Run): (Fault | undefined)[] {
   const { protocol, steps } = executeRun(run);
   // A legitimate variant differs from the reference implementation without being wrong.
-  if (enabledMutants(run.config).every(({ breaks }) => breaks === 'nothing')) return [];
+  const hasBug = enabledMutants(run.config).some(({ breaks }) => breaks !== 'nothing');
+  if (!hasBug && !run.actions.some(({ kind }) => kind === 'wipe')) return [];
   const context: FaultContext = {
     config: run.config,
     names: namesOfConfig(run.config),
@@ -180,9 +181,11 @@ function findReplyFault(
  */
 function findStateLoss(
   context: FaultContext,
-  { action, before, after }: ExecutedStep,
+  { transition, before, after }: ExecutedStep,
 ): Fault | undefined {
-  if (action.kind !== 'crash' && action.kind !== 'act' && action.kind !== 'learn') return undefined;
+  const action = transition?.action;
+  if (action?.kind !== 'crash' && action?.kind !== 'act' && action?.kind !== 'learn')
+    return undefined;
   const { protocol } = context;
   const probe = ({ acceptors }: Cluster, request: Action): WrongReply | undefined => {
     const { state, history } = acceptors[action.acceptor]!;

@@ -9,9 +9,12 @@ import { describeOutcomes, describeStep } from '../../report/text/run.js';
 import { leaderName, leaderOf, shortValueName, type ClusterConfig } from '../run/config.js';
 import { describeLostState, describeRestart } from '../run/restart-text.js';
 import {
+  type NodeChange,
   type RunAction,
+  formatNodeChange,
   formatRequest,
   formatRunAction,
+  isNodeChange,
   modelActionOf,
 } from '../run/run-action.js';
 import { type Run, type ExecutedStep, clusterAt, executeRun } from '../run/run.js';
@@ -80,14 +83,37 @@ const RESULT_OF_FAULT: Partial<Record<RunAction['kind'], string>> = {
   down: 'and stays down',
 };
 
-function buildPlaybackRow(
-  run: Run,
-  stepIndex: number,
-): Omit<PlaybackRow, 'causeStepIndexes' | 'violations' | 'isCause'> {
+type RowOfStep = Omit<PlaybackRow, 'causeStepIndexes' | 'violations' | 'isCause'>;
+
+const RESULT_OF_NODE_CHANGE: Readonly<Record<NodeChange['kind'], string>> = {
+  leaderDown: 'crashes and stays down',
+  leaderUp: 'restarts',
+  cut: 'is cut off from the other nodes',
+  mend: 'is connected again',
+};
+
+function rowOfNodeChange(config: ClusterConfig, names: Names, change: NodeChange): RowOfStep {
+  const laneIndex = change.node + (change.role === 'leader' ? 0 : config.leaders);
+  const node = lanesOf(config, names)[laneIndex]!.id;
+  const resultText = RESULT_OF_NODE_CHANGE[change.kind];
+  return {
+    laneIndex,
+    ballot: null,
+    value: null,
+    shape: SHAPE_BY_ACTION[change.kind],
+    actionText: formatNodeChange(change, node),
+    resultText,
+    sentence: `${node} ${resultText}`,
+    outcomes: [],
+  };
+}
+
+function buildPlaybackRow(run: Run, stepIndex: number): RowOfStep {
   const { config, actions } = run;
   const { protocol, names, steps } = executeRun(run);
   const step = steps[stepIndex]!;
   const { action: runAction, transition, before } = step;
+  if (isNodeChange(runAction)) return rowOfNodeChange(config, names, runAction);
   const modelAction = modelActionOf(runAction);
   const laneIndex =
     'acceptor' in modelAction
@@ -117,9 +143,10 @@ function buildPlaybackRow(
     ...commonFields,
     actionText: isRestart ? `restart ${node}` : formatRunAction(runAction, names),
     resultText,
-    sentence: isRestart
-      ? `${node} ${stateLossText}`
-      : sentenceOf(node, transition, stateLossText, names),
+    sentence:
+      isRestart || runAction.kind === 'wipe'
+        ? `${node} ${stateLossText}`
+        : sentenceOf(node, transition, stateLossText, names),
     outcomes: [...choices, ...wrongDecisions],
     // A choice starts with a value, which keeps its case.
     announcements: [...choices, ...wrongDecisions.map(capitalize)],
@@ -161,7 +188,10 @@ function describeStateLoss(
   names: Names,
 ): string {
   if (
-    (runAction.kind !== 'crash' && runAction.kind !== 'act' && runAction.kind !== 'learn') ||
+    (runAction.kind !== 'crash' &&
+      runAction.kind !== 'wipe' &&
+      runAction.kind !== 'act' &&
+      runAction.kind !== 'learn') ||
     transition!.replies.length > 0
   )
     return '';
@@ -169,6 +199,8 @@ function describeStateLoss(
     ({ acceptors }) => acceptors[runAction.acceptor]!.state,
   );
   if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
+  if (runAction.kind === 'wipe')
+    return `restarts ${describeLostState(stateBefore, stateAfter, names) || 'without its disk, which was empty'}`;
   return (
     describeLostState(stateBefore, stateAfter, names, { lost: 'drops', changed: 'now has' }) ?? ''
   );
@@ -243,6 +275,11 @@ const SHAPE_BY_ACTION: Readonly<Record<RunAction['kind'], GlyphShape>> = {
   lose: 'loss',
   copy: 'copy',
   down: 'crash',
+  wipe: 'restart',
+  leaderDown: 'crash',
+  leaderUp: 'restart',
+  cut: 'network',
+  mend: 'network',
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -293,6 +330,7 @@ class CauseTracker {
     runAction: RunAction,
     clusterBefore: ExecutedStep['before'],
   ): number[] {
+    if (isNodeChange(runAction)) return [];
     const modelAction = modelActionOf(runAction);
     if (modelAction.kind === 'promise')
       return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: modelAction.ballot }));

@@ -8,12 +8,13 @@ import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
 import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
+import { DISK_LOSS_MUTANT } from '../run/disk-loss.js';
 import { type SearchGoal, describeGoal } from '../run/goal.js';
 import { formatRunAction, serializeRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import type { WorkerMessage } from '../run/search-worker.js';
 import type { SearchOutcome, SearchRequest } from '../run/shortest.js';
-import { withRestarts } from '../run/traffic.js';
+import { repairsAfter } from '../run/traffic.js';
 
 interface SearchProps {
   readonly run: Run;
@@ -103,7 +104,8 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
   const goals = listGoals(run, blockedActions);
   const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
   const search = (): void => {
-    const actions = withRestarts(run.actions.slice(0, isFromHere ? cursor : 0));
+    const taken = run.actions.slice(0, isFromHere ? cursor : 0);
+    const actions = [...taken, ...repairsAfter(taken)];
     startSearch({ run: { ...run, actions }, from: actions.length, goal });
   };
   const renderOption = (candidate: SearchGoal) => (
@@ -155,6 +157,12 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
           </p>
         ) : (
           <OutcomeText status={status} request={request} />
+        )}
+        {run.actions.some(({ kind }) => kind === 'wipe') && (
+          <p class="dim">
+            The search adds no restart without a disk, unless the acceptors have bug{' '}
+            {DISK_LOSS_MUTANT.id}.
+          </p>
         )}
         {request !== null && status.kind === 'found' && (
           <button

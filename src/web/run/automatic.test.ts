@@ -4,7 +4,7 @@ import { messageHistoryOf } from '../../../model/synod.js';
 import { nextAutomaticAction } from './automatic.js';
 import { type Run, clusterAt, executeRun } from './run.js';
 import { parseRun } from './testing/parse-run.js';
-import { withRestarts } from './traffic.js';
+import { repairsAfter } from './traffic.js';
 
 function runOut(run: Run): Run {
   const action = nextAutomaticAction(run);
@@ -44,7 +44,7 @@ it('delivers nothing to an acceptor that is down, and waits for a quorum to rest
   ]);
 });
 
-it('restarts the acceptors that are down before a search', () => {
-  const { actions } = parseRun('down~a1 down~a2 crash~a1', {});
-  expect(withRestarts(actions)).toEqual([...actions, { kind: 'crash', acceptor: 1 }]);
+it('restarts every node and mends every link before a search', () => {
+  const { actions } = parseRun('down~a1 down~a2 crash~a1 down~p2 cut~p1 cut~a1 cut~a3 mend~a1');
+  expect(repairsAfter(actions)).toEqual(parseRun('crash~a2 up~p2 mend~p1 mend~a3').actions);
 });

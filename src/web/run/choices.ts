@@ -16,7 +16,7 @@ import type { Names } from '../../../model/types.js';
 import { type ClusterConfig, leaderName, leaderOf } from './config.js';
 import { formatRunAction } from './run-action.js';
 import { type Run, clusterAt, executeRun } from './run.js';
-import { acceptorsDownAfter } from './traffic.js';
+import { acceptorsDownAfter, obstaclesAfter } from './traffic.js';
 
 export interface ActionChoice {
   readonly action: Action;
@@ -94,13 +94,18 @@ export function listChoices(
   }));
 }
 
-/** Returns the choices after `cursor` steps. An acceptor that is down can only restart. */
+/**
+ * Returns the choices after `cursor` steps that no crash or cut withholds. An acceptor that is down
+ * can only restart.
+ */
 export function availableChoices(run: Run, cursor: number): ActorChoices[] {
   const execution = executeRun(run);
   const { protocol, names } = execution;
   const down = acceptorsDownAfter(run.actions.slice(0, cursor));
+  const obstacleTo = obstaclesAfter(run.config, run.actions.slice(0, cursor));
   const isAvailable = ({ action }: ActionChoice): boolean =>
-    action.kind === 'crash' || !('acceptor' in action && down.has(action.acceptor));
+    action.kind === 'crash' ||
+    (obstacleTo(action) === null && !('acceptor' in action && down.has(action.acceptor)));
   return listChoices(protocol, clusterAt(execution, cursor), run.config, names).map(
     ({ actor, choices }) => ({ actor, choices: choices.filter(isAvailable) }),
   );

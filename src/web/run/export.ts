@@ -21,14 +21,17 @@ export function serializeRunAsTrace(run: Run, title: string): string {
 /**
  * Returns the inputs that one acceptor received in the first `cursor` steps, in the syntax of
  * `paxcheck drive --inputs`. Returns null if the acceptor received none or the run is of a
- * replicated log.
+ * replicated log. An acceptor that has lost its disk is a new one, so its inputs begin there.
  */
 export function acceptorInputs(run: Run, acceptor: number, cursor: number): string | null {
   if (run.config.slots !== undefined) return null;
-  const inputs = executeRun(run)
+  const actions = executeRun(run)
     .steps.slice(0, cursor)
-    .flatMap(({ action }) => {
-      if (!('acceptor' in action) || action.acceptor !== acceptor) return [];
+    .map(({ action }) => action)
+    .filter((action) => 'acceptor' in action && action.acceptor === acceptor);
+  const inputs = actions
+    .slice(actions.map(({ kind }) => kind).lastIndexOf('wipe') + 1)
+    .flatMap((action) => {
       if (action.kind === 'promise') return [`prepare(${PLAIN_NAMES.ballot(action.ballot)})`];
       if (action.kind === 'vote')
         return [

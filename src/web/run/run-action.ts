@@ -1,6 +1,6 @@
 /**
- * Defines the steps of a run on the page: the model's actions, and faults that leave the model's
- * state unchanged.
+ * Defines the steps of a run on the page: the model's actions, faults that only withhold such
+ * actions, and the loss of a disk.
  */
 
 import type { Action } from '../../../model/synod.js';
@@ -21,16 +21,44 @@ interface Outage {
   readonly acceptor: number;
 }
 
-export type RunAction = Action | NetworkFault | Outage;
+/** An acceptor restarts without its disk. This is the action `crash` of a mutant of the model. */
+interface DiskLoss {
+  readonly kind: 'wipe';
+  readonly acceptor: number;
+}
+
+/** A leader crashes or restarts, or all links of a node are cut or mended. */
+export type NodeChange =
+  | { readonly kind: 'leaderDown' | 'leaderUp'; readonly role: 'leader'; readonly node: number }
+  | { readonly kind: 'cut' | 'mend'; readonly role: 'leader' | 'acceptor'; readonly node: number };
+
+export type RunAction = Action | NetworkFault | Outage | DiskLoss | NodeChange;
+
+export const isNodeChange = (action: RunAction): action is NodeChange => 'role' in action;
 
 export const isModelAction = (action: RunAction): action is Action =>
-  !('delivery' in action) && action.kind !== 'down';
+  !('delivery' in action || isNodeChange(action)) &&
+  action.kind !== 'down' &&
+  action.kind !== 'wipe';
 
 /** Returns the action itself, or the model's action that a fault concerns. */
-export function modelActionOf(action: RunAction): Action {
+export function modelActionOf(action: Exclude<RunAction, NodeChange>): Action {
   if ('delivery' in action) return action.delivery;
-  return action.kind === 'down' ? { kind: 'crash', acceptor: action.acceptor } : action;
+  return isModelAction(action) ? action : { kind: 'crash', acceptor: action.acceptor };
 }
+
+const NODE_CHANGES = {
+  leaderDown: { verb: 'crash', token: 'down' },
+  leaderUp: { verb: 'restart', token: 'up' },
+  cut: { verb: 'cut off', token: 'cut' },
+  mend: { verb: 'reconnect', token: 'mend' },
+} as const;
+
+export const formatNodeChange = ({ kind }: NodeChange, nodeName: string): string =>
+  `${NODE_CHANGES[kind].verb} ${nodeName}`;
+
+const plainNodeName = ({ role, node }: NodeChange): string =>
+  `${role === 'leader' ? 'p' : 'a'}${node + 1}`;
 
 const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
@@ -41,6 +69,7 @@ export const formatRequest = (action: Delivery, names: Names): string =>
 
 /** Formats a step for display, as in `prepare(2) → a1`. */
 export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES): string {
+  if (isNodeChange(runAction)) return formatNodeChange(runAction, plainNodeName(runAction));
   switch (runAction.kind) {
     case 'prepare':
       return `prepare(${names.ballot(runAction.ballot)})`;
@@ -53,6 +82,8 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
       return `crash ${names.acceptor(runAction.acceptor)}`;
     case 'down':
       return `${names.acceptor(runAction.acceptor)} crashes`;
+    case 'wipe':
+      return `restart ${names.acceptor(runAction.acceptor)} without its disk`;
     case 'act':
       return `${names.acceptor(runAction.acceptor)} continues`;
     case 'learn':
@@ -69,10 +100,12 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
 
 /**
  * Formats a step in the compact notation that URLs use: `prepare1`, `prepare1~a2`, `accept1x`,
- * `accept1x~a2`, `crash~a1`, `down~a1`, `act~a1`, `learnx~a1`, `lose:accept1x~a2` or
- * `copy:accept1x~a2`.
+ * `accept1x~a2`, `crash~a1`, `down~a1`, `wipe~a1`, `act~a1`, `learnx~a1`, `lose:accept1x~a2`,
+ * `copy:accept1x~a2`, `down~p1`, `up~p1`, `cut~a1` or `mend~p1`.
  */
 export function serializeRunAction(runAction: RunAction): string {
+  if (isNodeChange(runAction))
+    return `${NODE_CHANGES[runAction.kind].token}~${plainNodeName(runAction)}`;
   switch (runAction.kind) {
     case 'prepare':
       return `prepare${ballotName(runAction.ballot)}`;
@@ -84,6 +117,7 @@ export function serializeRunAction(runAction: RunAction): string {
       return `accept${ballotName(runAction.ballot)}${valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
     case 'crash':
     case 'down':
+    case 'wipe':
     case 'act':
       return `${runAction.kind}~${acceptorName(runAction.acceptor)}`;
     case 'learn':
@@ -100,7 +134,16 @@ export function serializeRunAction(runAction: RunAction): string {
 
 const VALUE_LETTERS = Array.from({ length: 6 }, (_, value) => valueName(value));
 const ACTION_PATTERN =
-  /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|down|act|learn)([a-z]?))(?:~a([1-9]))?$/;
+  /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|down|wipe|act|learn)([a-z]?))(?:~a([1-9]))?$/;
+
+function parseNodeChange(text: string): NodeChange | null {
+  const [, token, letter, digit] = /^([a-z]+)~([pa])([1-9])$/.exec(text) ?? [];
+  const [role, node] = [letter === 'p' ? 'leader' : 'acceptor', Number(digit) - 1] as const;
+  if (token === 'cut' || token === 'mend') return { kind: token, role, node };
+  return role === 'leader' && (token === 'down' || token === 'up')
+    ? { kind: token === 'down' ? 'leaderDown' : 'leaderUp', role, node }
+    : null;
+}
 
 /**
  * Parses a step in the compact notation that URLs use, such as `accept1x~a2`. Returns null if the
@@ -126,8 +169,8 @@ export function parseRunAction(text: string): RunAction | null {
   if (localAction !== undefined)
     return acceptor === null
       ? null
-      : { kind: localAction as 'crash' | 'down' | 'act' | 'learn', acceptor };
-  if (request === undefined) return null;
+      : { kind: localAction as 'crash' | 'down' | 'wipe' | 'act' | 'learn', acceptor };
+  if (request === undefined) return parseNodeChange(text);
   const [ballot, value] = [Number(ballotDigit), VALUE_LETTERS.indexOf(valueLetter!)];
   if ((request === 'accept') !== value >= 0) return null;
   if (request === 'prepare')

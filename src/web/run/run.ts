@@ -14,8 +14,16 @@ import {
 } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
 import { type ClusterConfig, namesOfConfig, protocolOf } from './config.js';
+import { canLoseDisk, loseDisk } from './disk-loss.js';
 import { reasonOf } from './reasons.js';
-import { type RunAction, isModelAction, isSameRunAction, modelActionOf } from './run-action.js';
+import {
+  type RunAction,
+  isModelAction,
+  isNodeChange,
+  isSameRunAction,
+  modelActionOf,
+} from './run-action.js';
+import { obstaclesAfter } from './traffic.js';
 
 export interface Run {
   readonly config: ClusterConfig;
@@ -56,7 +64,9 @@ export function executeRun(run: Run): Execution {
   let cluster = start;
   let invalidStep: Execution['invalidStep'] = null;
   for (const [stepIndex, runAction] of run.actions.entries()) {
-    const reason = findInvalidReason(protocol, cluster, runAction);
+    const reason =
+      findInvalidReason(run.config, cluster, runAction) ??
+      obstaclesAfter(run.config, run.actions.slice(0, stepIndex))(runAction);
     if (reason !== null) {
       invalidStep = { stepIndex, action: runAction, reason };
       break;
@@ -83,14 +93,28 @@ export const clusterAt = (
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
 function executeStep(protocol: Synod, clusterBefore: Cluster, runAction: RunAction): ExecutedStep {
-  if (!isModelAction(runAction))
-    return { action: runAction, before: clusterBefore, after: clusterBefore, transition: null };
-  const transition = take(protocol, clusterBefore, runAction);
-  return { action: runAction, before: clusterBefore, after: transition.next, transition };
+  const transition = isModelAction(runAction)
+    ? take(protocol, clusterBefore, runAction)
+    : runAction.kind === 'wipe'
+      ? loseDisk(protocol, clusterBefore, runAction.acceptor)
+      : null;
+  const after = transition?.next ?? clusterBefore;
+  return { action: runAction, before: clusterBefore, after, transition };
 }
 
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
-function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: RunAction): string | null {
+function findInvalidReason(
+  config: ClusterConfig,
+  cluster: Cluster,
+  runAction: RunAction,
+): string | null {
+  if (isNodeChange(runAction))
+    return runAction.node < config[`${runAction.role}s`]
+      ? null
+      : `there is no such ${runAction.role} in this cluster`;
+  if (runAction.kind === 'wipe' && !canLoseDisk(config))
+    return 'the model cannot restart this kind of acceptor without its disk';
+  const protocol = protocolOf(config);
   const action = modelActionOf(runAction);
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
