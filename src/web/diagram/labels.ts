@@ -20,10 +20,9 @@ export function valueColour({ ballot, value }: ShownValue, names: Names): string
   return `v${index % (names === LOG_NAMES ? 2 : COLOUR_COUNT)}`;
 }
 
-/** Returns the text inside a value's symbol. A no-op is drawn as ∅ with its slot number. */
+/** Returns the text inside a value's symbol. */
 export function valueLabel({ ballot, value }: ShownValue, names: Names): string {
-  if (names === REGISTER_NAMES) return `v${ballot}`;
-  return names === LOG_NAMES ? names.value(value).replace('noop', '∅') : names.value(value);
+  return names === REGISTER_NAMES ? `v${ballot}` : names.value(value);
 }
 
 /** Returns the text inside a ballot's symbol: the first number of a compound ballot, or its end. */

@@ -23,8 +23,12 @@ export const PLAY_STYLE = `
 .side { grid-area: 1 / 2 / 3; display: flex; flex-direction: column; justify-content: space-between; gap: .8rem; \
 overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line); }
 .present .side { font-size: .875rem; }
-.present .task:has(.feedback) .words, .present .source { display: none; }
-.task:has(.feedback) .question { font-weight: 400; }
+/* A projector has no room for the title beside an answer, whose question takes its place. */
+.present .task:has(.feedback, .told-answer) h1 { position: absolute; clip-path: inset(50%); }
+.present .side:has(.feedback, .told-answer) { gap: .3rem; padding-top: 0; font-size: .8125rem; }
+.present .source, .present .checks li:not(.latest) .detail { display: none; }
+.task:has(.feedback, .told-answer) .question { font-size: .9375em; }
+.words .told-answer { margin-top: .5em; }
 .task h1 { font-size: 1.5em; line-height: 1.2; }
 .task .views { flex-wrap: wrap; margin-top: .5em; }
 .task .words, .feedback { margin: .6em 0; font-size: 1.0625em; line-height: 1.35; }
@@ -47,6 +51,7 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
 .checks .broken .sign { background: var(--bad); }
 .checks .broken .sentence { color: var(--bad); font-weight: 700; }
 .reason { grid-column: 2; font-size: .875em; overflow-wrap: anywhere; }
+.cell.trimmed .box { width: auto; padding: 0 .3em; font-weight: 400; }
 .sentence .name { color: var(--dim); font-size: .875em; }
 
 @media (max-width: 47.99rem) {
@@ -66,5 +71,10 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
   .task h1 { font-size: 1.2em; }
   .task .words, .feedback { margin: .3em 0; }
   .checks li { padding: .1em .3em; }
+  /* The latest failure stays above the controls until the list scrolls into view. */
+  .side .checks, .side .checks ul { display: contents; }
+  .side .task { flex: 1 0 auto; }
+  .side :is(.latest, .harm) { position: sticky; bottom: 5.2rem; z-index: 2; background: var(--bad-soft); box-shadow: 0 0 0 .25rem var(--paper); }
+  .side .checks h2 { margin: 0; }
 }
 `;

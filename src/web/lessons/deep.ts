@@ -30,6 +30,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 ' +
           'prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
         questionStep: 6,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'Only its promise',
@@ -104,7 +105,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     title: 'Is a vote also a promise?',
     invariant: 'PromiseReportsHighestVote',
     introduction:
-      'These acceptors check every request against their promise, but they have a ' + 'common bug.',
+      'These acceptors check every request against their promise, but they have a common bug.',
     question:
       'a2 promised ballot 1 and then voted for y in ballot 2. Now the delayed accept(1, x) ' +
       'arrives. What should a2 do?',
@@ -127,6 +128,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 ' +
           'prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
         questionStep: 10,
+        namedRequest: 'accept1x~a2',
         answerOptions: [
           {
             label: 'Vote for x',
@@ -224,6 +226,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 ' +
           'prepare2 prepare2~a2 prepare2~a3 prepare2~a4 accept2x accept2x~a3 accept2x~a4',
         questionStep: 7,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'Yes',
@@ -249,7 +252,11 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         config: { ballots: 2, quorums: [2, 1] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
+        fixedActions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 accept1x~a3 prepare2 ' +
+          'prepare2~a3 prepare2~a1 accept2x accept2x~a1 accept2x~a3',
         questionStep: 5,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'a1 and a3',

@@ -1,7 +1,7 @@
 /** Defines a lesson: one or more scripted runs, with a question and its answer. */
 
 import { type ClusterConfig, DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
-import { type RunAction, parseRunAction } from '../run/run-action.js';
+import { type Delivery, type RunAction, parseRunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 
 /**
@@ -41,6 +41,8 @@ export interface LessonRun {
   readonly config: Partial<ClusterConfig>;
   /** The ID of the legitimate variant that fixes the run's bug, if the reference nodes will not do. */
   readonly safeVariant?: string;
+  /** All steps of the repaired run, if no answer shows it because the quorums are the bug. */
+  readonly fixedActions?: string;
   /**
    * The run's steps, separated by spaces, in the compact notation that URLs use (for example
    * `prepare1 prepare1~a1`).
@@ -53,6 +55,10 @@ export interface LessonRun {
    * reaches them.
    */
   readonly questionStep: number;
+  /** The delivery of the waiting request that the question names, such as `accept1x~a1`. */
+  readonly namedRequest?: string;
+  /** Set if the question says what is chosen. Otherwise the page does not, until the answer. */
+  readonly statesChoice?: true;
   readonly answerOptions: readonly AnswerOption[];
   readonly answerCell: AnswerCell;
   /**
@@ -73,7 +79,14 @@ export interface LessonRun {
    */
   readonly cycle?: readonly [from: number, to: number];
   /** Set if the answer is one link of a proof. Its invariant replaces the lesson's. */
-  readonly proofLink?: { readonly invariant: TaughtInvariant; readonly brokenInLesson: number };
+  readonly proofLink?: ProofLink;
+}
+
+export interface ProofLink {
+  readonly invariant: TaughtInvariant;
+  /** What the invariant adds to the proof. It stays on the screen during the later questions. */
+  readonly claim: string;
+  readonly brokenInLesson: number;
 }
 
 /** The names of the model's invariants that lessons teach. */
@@ -114,12 +127,18 @@ export interface Lesson {
   readonly runs: readonly [LessonRun, ...LessonRun[]];
 }
 
+const parseActions = (actions: string): RunAction[] =>
+  actions.split(' ').map((text) => parseRunAction(text)!);
+
+export const namedRequestOf = ({ namedRequest }: LessonRun): Delivery | undefined =>
+  namedRequest === undefined ? undefined : (parseRunAction(namedRequest) as Delivery);
+
 export const runOfLesson = ({ config, actions }: LessonRun): Run => ({
   config: normalizeConfig({ ...DEFAULT_CONFIG, ...config }),
-  actions: actions.split(' ').map((text): RunAction => parseRunAction(text)!),
+  actions: parseActions(actions),
 });
 
-export const mutantsAfterFix = ({ safeVariant }: LessonRun): string[] =>
+const mutantsAfterFix = ({ safeVariant }: LessonRun): string[] =>
   safeVariant === undefined ? [] : [safeVariant];
 
 /** Returns the lesson's run up to the question, followed by the steps of the given answer. */
@@ -128,9 +147,22 @@ export function runOfAnswer(lessonRun: LessonRun, { actions }: AnswerOption): Ru
   if (actions === undefined) return run;
   return {
     config: { ...run.config, mutants: mutantsAfterFix(lessonRun) },
-    actions: [
-      ...run.actions.slice(0, lessonRun.questionStep),
-      ...actions.split(' ').map((text): RunAction => parseRunAction(text)!),
-    ],
+    actions: [...run.actions.slice(0, lessonRun.questionStep), ...parseActions(actions)],
   };
+}
+
+/** Returns the run of correct nodes and majority quorums that takes the place of a faulty run. */
+export function runAfterFix(lessonRun: LessonRun): Run {
+  const { config, fixedActions, answerOptions } = lessonRun;
+  if (fixedActions !== undefined)
+    return runOfLesson({
+      ...lessonRun,
+      config: { ...config, quorums: 'majority' },
+      actions: fixedActions,
+    });
+  const alternatives = answerOptions.filter(({ actions }) => actions !== undefined);
+  return runOfAnswer(
+    lessonRun,
+    alternatives.find(({ isCorrect }) => isCorrect) ?? alternatives[0]!,
+  );
 }

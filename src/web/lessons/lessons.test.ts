@@ -343,7 +343,7 @@ describe('lessons', () => {
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'the duel is the cycle that `paxcheck live` finds, followed by one leader deciding (A=3 L=2)',
+    'the duel is the cycle that `paxcheck live` finds (A=3 L=2)',
     () => {
       const lessonRun = lessonRunAt(4, 1);
       const { actions, config } = runOfLesson(lessonRun);
@@ -370,19 +370,13 @@ describe('lessons', () => {
       expect(replayLasso(duel, graph, lasso, 2).actions).toHaveLength(
         lessonRun.cycle![1] + lasso.cycle.length,
       );
-      expect(actions.slice(lessonRun.cycle![1]).map(serializeRunAction)).toEqual([
-        'accept3x',
-        'accept3x~a1',
-        'accept3x~a2',
-      ]);
+      expect(actions).toHaveLength(lessonRun.cycle![1]);
     },
   );
 
-  it("the duel chooses nothing for 23 steps, and removing a lesson's mutant removes its violations", () => {
+  it("the duel chooses nothing, and removing a lesson's mutant removes its violations", () => {
     const duel = executeRun(runOfLesson(lessonRunAt(4, 1)));
-    const chosenAt = (cursor: number) =>
-      buildBallotTable(duel.protocol, [clusterAt(duel, cursor)]).chosen;
-    expect([chosenAt(23), chosenAt(24)]).toEqual([[], [0]]);
+    expect(buildBallotTable(duel.protocol, [duel.steps.at(-1)!.after]).chosen).toEqual([]);
     for (const { runs } of LESSONS) {
       for (const lessonRun of runs) {
         const run = runOfLesson(lessonRun);
@@ -463,7 +457,7 @@ describe('lessons', () => {
       outcome: { isUnsafe: false, text: 'Chosen: x1 in ballot 1, x3 in ballot 1.' },
     });
     expect(viewAt(15, 2, 14)).toMatchObject({
-      votes: ['  ', 'x2 noop2 noop2', ' x3 '],
+      votes: ['  ', 'x2 ∅2 ∅2', ' x3 '],
       isSplit: true,
       outcome: { isUnsafe: true },
     });

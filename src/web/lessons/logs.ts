@@ -8,16 +8,16 @@ import type { Lesson } from './lesson.js';
 
 export const LOG_LESSONS: readonly Lesson[] = [
   {
-    title: 'How is a gap in the log filled?',
+    title: 'What if the log has a gap?',
     invariant: 'SafeAt',
     introduction:
-      'Multi-Paxos chooses one command for each slot of a replicated log. p1 proposes x1, ' +
-      'x2 and x3, but x2 reaches no acceptor.',
+      'Multi-Paxos chooses one command for each slot of a log, which the replicas r1 and r2 ' +
+      'execute. p1 proposes x1, x2 and x3, but x2 reaches no acceptor.',
     question:
-      'The promises to p2 report votes in slots 1 and 3, but none in slot 2. What should p2 ' +
-      'propose in slot 2?',
+      'x1 and x3 are chosen. The promises to p2 report no vote in slot 2. What should p2 ' +
+      'propose there?',
     answer:
-      'p2 should propose a no-op (noop2), a command that does nothing. The promises show ' +
+      'p2 should propose a no-op (∅2), a command that does nothing. The promises show ' +
       'that nothing was chosen in slot 2, and x3 cannot run until that slot is filled. In ' +
       'slots 1 and 3, p2 must propose the reported commands.',
     source: {
@@ -35,13 +35,14 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'accept1x~a1 accept1x~a2 accept1u~a1 accept1u~a2 prepare2 prepare2~a2 ' +
           'prepare2~a3 accept2w accept2w~a2 accept2w~a3',
         questionStep: 13,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'A no-op',
             isCorrect: true,
             explanation:
-              'No promise reports a vote in slot 2, so any value is safe there. A no-op fills ' +
-              'the gap and lets replicas execute x3.',
+              'No promise reports a vote in slot 2, so any value is safe there. A no-op (∅2) fills ' +
+              'the gap and lets the replicas execute x3.',
           },
           {
             label: 'Nothing',
@@ -67,7 +68,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
             isCorrect: false,
             explanation:
               'Slot 2 is no gap, because a2 reports a vote in it. x2 is already chosen there, ' +
-              'and the no-op is chosen too.',
+              'and the no-op (∅2) is chosen too.',
           },
           {
             label: 'x2',
@@ -85,8 +86,8 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'should p2 propose in slot 2?',
         answer:
           'p2 must propose x2, because a2 reported a vote for it. This faulty leader treats ' +
-          'slot 2 as a gap and proposes a no-op. Both are chosen, so some replicas execute x2 ' +
-          'and others do not.',
+          'slot 2 as a gap and proposes a no-op (∅2). Both are chosen, so the replicas r1 and r2 ' +
+          'disagree about slot 2.',
         answerCell: { step: 12, acceptor: 1, ballot: 2 },
       },
     ],
@@ -95,14 +96,14 @@ export const LOG_LESSONS: readonly Lesson[] = [
     title: 'Is a trimmed slot empty?',
     invariant: 'PromiseReportsHighestVote',
     introduction:
-      'Acceptors trim (compact) old slots of the replicated log to save space. First, p1 ' +
-      'gets x1 chosen in slot 1.',
+      'Acceptors trim (compact) old slots of the log to save space. First, p1 gets x1 chosen ' +
+      'in slot 1. Replica r1 learns that, but r2 does not.',
     question:
       "a2 has learned that x1 is chosen and has trimmed slot 1. Now p2 asks for a2's votes. " +
       'What should a2 report for slot 1?',
     answer:
       'a2 must say that slot 1 is trimmed, because its vote is gone. This faulty acceptor ' +
-      'reports only that it has no vote. p2 then treats slot 1 as empty, and a no-op is chosen ' +
+      'reports only that it has no vote. p2 then treats slot 1 as empty, and a no-op (∅1) is chosen ' +
       'in the same slot as x1.',
     source: {
       section: '2.2, phase 1(b)',
@@ -119,12 +120,14 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 learnx~a2 ' +
           'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
         questionStep: 8,
+        namedRequest: 'prepare2~a2',
+        statesChoice: true,
         answerOptions: [
           {
             label: 'No vote',
             isCorrect: false,
             explanation:
-              'p2 then takes slot 1 for a gap and fills it with a no-op, although x1 is already ' +
+              'p2 then takes slot 1 for a gap and fills it with a no-op (∅1), although x1 is already ' +
               'chosen there.',
           },
           {
@@ -149,7 +152,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
     invariant: 'SafeAt',
     introduction:
       'Client c1 asks p1 to pay $10 (x2, in slot 2). It gets no reply and retries at p2, ' +
-      'which uses slot 1 (x1).',
+      'which uses slot 1 (x1). The replicas r1 and r2 each keep the account.',
     question:
       'x1, a retry of the payment x2, is chosen in slot 1. a1 reported a vote for x2 in ' +
       'slot 2. What should p1 propose there?',
@@ -172,6 +175,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'prepare2~a3 accept2x accept2x~a2 accept2x~a3 prepare3 prepare3~a1 prepare3~a2 ' +
           'accept3z accept3z~a1 accept3z~a2',
         questionStep: 14,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'x2 again',

@@ -7,7 +7,7 @@ import type { Lesson } from './lesson.js';
 
 export const REGISTER_LESSONS: readonly Lesson[] = [
   {
-    title: 'Must a read also write?',
+    title: 'What may a read return?',
     requests: [
       { client: 'c1', kind: 'update', ballot: 1 },
       { client: 'c2', kind: 'read', ballot: 2 },
@@ -68,7 +68,7 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Can a promise be deleted?',
+    title: 'Is an old promise still needed?',
     requests: [
       { client: 'c1', kind: 'update', ballot: 1 },
       { client: 'c2', kind: 'update', ballot: 2 },
@@ -95,6 +95,7 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a3 accept1x accept1x~a3 prepare2 prepare2~a1 ' +
           'prepare2~a2 accept2x accept2x~a1 accept2x~a2 learn~a2 accept1x~a2',
         questionStep: 11,
+        statesChoice: true,
         answerOptions: [
           {
             label: 'Yes',

@@ -27,6 +27,8 @@ export interface Participants {
   readonly requests: readonly ClientRequest[];
   /** Wrong decisions up to this step would give away a lesson's answer. -1 after the answer. */
   readonly lastConcealedStep: number;
+  /** Set while what is chosen would give away the answer. The replicas learn it only afterwards. */
+  readonly concealsChoices?: boolean;
 }
 
 const REQUEST_TEXTS = { update: 'update', read: 'read', pay: `pay $${PAYMENT}` } as const;
@@ -95,12 +97,15 @@ export function clientMessages(participants: Participants, cursor: number): Scen
 }
 
 /** If two values are chosen in a slot, r1 learns the first, and r2 only the second. */
-function replicas({ playback, requests }: Participants, cursor: number): SceneNode[] {
+function replicas(
+  { playback, requests, concealsChoices }: Participants,
+  cursor: number,
+): SceneNode[] {
   const { names } = playback;
   const isBank = requests.some(({ kind }) => kind === 'pay');
   const finalLog = chosenLogAt(playback, playback.rows.length);
   const factsOf = (replica: number, step: number): SceneFact[] => {
-    const log = chosenLogAt(playback, step).map((values, slot) =>
+    const log = chosenLogAt(playback, concealsChoices ? 0 : step).map((values, slot) =>
       values.find((value) => value === finalLog[slot]!.at(-replica)),
     );
     const executed = executedOf(log);

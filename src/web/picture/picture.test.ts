@@ -116,7 +116,7 @@ describe('the picture of a lesson', () => {
     expect(factsOf(lessonPicture(16, 8), 'r2').executed).toBe('nothing');
     expect(['r1', 'r2'].map((id) => factsOf(lessonPicture(16, 13), id).executed)).toEqual([
       'x1',
-      'noop1',
+      '∅1',
     ]);
   });
 

@@ -18,9 +18,9 @@ export interface BallotCell {
   /**
    * The acceptor's status in the ballot: it has `voted`, it can `never` vote because it has moved
    * on to a higher ballot, or it can still vote (`open`). A `concealed` cell would give away a
-   * lesson's answer.
+   * lesson's answer, and a `trimmed` one is a slot that the acceptor has compacted.
    */
-  readonly kind: 'voted' | 'never' | 'open' | 'concealed';
+  readonly kind: 'voted' | 'never' | 'open' | 'concealed' | 'trimmed';
   /**
    * The values that the acceptor voted for in this ballot. There is more than one only if a
    * protocol rule was violated.

@@ -63,6 +63,7 @@ const LATEX_ESCAPES: Readonly<Record<string, string>> = {
   '~': '\\textasciitilde{}',
   '^': '\\textasciicircum{}',
   '→': '$\\to$',
+  '∅': '$\\emptyset$',
   '<': '$<$',
   '>': '$>$',
   '|': '$|$',
@@ -72,7 +73,7 @@ const ESCAPE_BY_FORMAT: Readonly<Record<MarkupFormat, (text: string) => string>>
   Markdown: (text) => text.replace(/[\\`*_|<>[\]]/g, '\\$&'),
   LaTeX: (text) =>
     text.replace(
-      /[\\~^→<>|…#$%&_{}]/g,
+      /[\\~^→∅<>|…#$%&_{}]/g,
       (character) => LATEX_ESCAPES[character] ?? `\\${character}`,
     ),
 };

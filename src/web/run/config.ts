@@ -260,10 +260,10 @@ export const shortValueName = ({ ballot, value }: Vote, names: Names): string =>
 
 export const isNoop = (value: Value): boolean => value % VALUES_PER_SLOT !== 0;
 
-/** Display names for a replicated log: `x2` is the command for slot 2, and `noop2` is its no-op. */
+/** Display names for a replicated log: `x2` is the command for slot 2, and `∅2` is its no-op. */
 export const LOG_NAMES: Names = {
   ...PLAIN_NAMES,
-  value: (value) => `${isNoop(value) ? 'noop' : 'x'}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
+  value: (value) => `${isNoop(value) ? '∅' : 'x'}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
 };
 
 export const namesOfConfig = ({ origin, isRegister, slots }: ClusterConfig): Names =>

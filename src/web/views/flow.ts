@@ -117,6 +117,7 @@ function findLessonPosition(lesson: number, actionsText: string): LessonPosition
         runOfAnswer(lessonRun, option).actions.map(serializeRunAction).join(' ') === actionsText,
     );
     if (triedAnswer !== undefined) return { lessonRun, triedAnswer };
+    if (lessonRun.fixedActions === actionsText) return { lessonRun, triedAnswer: null };
   }
   const withoutLocalSteps = (text: string): string =>
     `${text} `.replace(/(act|learn.?)~a. /g, '').trimStart();

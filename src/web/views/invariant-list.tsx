@@ -23,10 +23,9 @@ export function InvariantList({
   goToStep,
 }: InvariantListProps) {
   const harm = playback.rows.slice(0, cursor).find((row) => row.harm !== undefined)?.harm;
-  // Three reasons at once would not fit. Each of the others shows in its own step.
-  const steps = invariants.flatMap(({ failure }) => failure?.step ?? []);
-  const isExplained = (step: number): boolean =>
-    step === Math.min(...steps) || step === Math.max(...steps);
+  // A phone pins the latest failure in view, and a projector has room only for its details.
+  const latestStep = Math.max(...invariants.flatMap(({ failure }) => failure?.step ?? []));
+  const latest = invariants.filter(({ failure }) => failure?.step === latestStep).at(-1)?.name;
   return (
     <section class="checks" aria-labelledby="checks-title">
       {harm !== undefined && <p class="harm bad-text">✗ {harm}.</p>}
@@ -34,7 +33,7 @@ export function InvariantList({
       <h2 id="checks-title">Invariants</h2>
       <ul aria-live="polite">
         {invariants.map(({ name, sentence, status, failure }) => (
-          <li key={name} class={status} title={name}>
+          <li key={name} class={name === latest ? `${status} latest` : status} title={name}>
             <span class="sign" role="img" aria-label={status}>
               {SIGNS[status]}
             </span>
@@ -55,7 +54,7 @@ export function InvariantList({
                     broke in step {failure.step}
                   </button>
                 )}
-                {isExplained(failure.step) && `: ${failure.reason}`}.
+                {failure.reason !== '' && <span class="detail">: {failure.reason}</span>}.
               </span>
             )}
           </li>

@@ -1,6 +1,6 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
 
-import { type LessonRun, type AnswerOption, mutantsAfterFix } from '../lessons/lesson.js';
+import { type LessonRun, type AnswerOption, runAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import {
   type LessonFlow,
@@ -180,18 +180,23 @@ function LessonText({
   if (isRuleRestored)
     return (
       <p>
-        {notice ?? 'The bug is fixed. Step through the same messages to see how the run ends now.'}
+        {notice ??
+          'The bug is fixed, and this is the repaired run. Step through it to see what has changed.'}
       </p>
     );
-  if (answerCell !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
-  if (cursor < lessonRun.questionStep)
+  if (answerCell === null && cursor < lessonRun.questionStep)
     return <p>{lessonRun.introduction ?? lesson.introduction}</p>;
-  return <p class="question">{lessonRun.question ?? lesson.question}</p>;
+  return (
+    <>
+      <p class="question">{lessonRun.question ?? lesson.question}</p>
+      {answerCell !== null && <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>}
+    </>
+  );
 }
 
 /**
  * Renders the buttons shown after a lesson's answer. They repeat a livelock cycle, jump to the step
- * that illustrates the answer, or re-enable the rule that the lesson disabled.
+ * that illustrates the answer, or open the run with its bug fixed.
  */
 function AnswerFollowUpButtons({
   state,
@@ -203,13 +208,10 @@ function AnswerFollowUpButtons({
   readonly dispatch: (command: PageCommand) => void;
 }) {
   const { answerCell, cycle } = run;
-  const { config } = currentRun(state);
-  const isFaulty = isFaultyConfig(config);
-  const correctConfig = {
-    ...config,
-    ...(config.mutants.length > 0
-      ? { mutants: mutantsAfterFix(run) }
-      : { quorums: 'majority' as const }),
+  const fixBug = (): void => {
+    const fixed = runAfterFix(run);
+    focusMainButton();
+    dispatch({ ...openLesson(state.lesson!, run, fixed.actions.length), run: fixed, answerCell });
   };
   return (
     <>
@@ -223,11 +225,8 @@ function AnswerFollowUpButtons({
           See step {answerCell.step}
         </button>
       )}
-      {isFaulty && (
-        <button
-          type="button"
-          onClick={() => dispatch({ kind: 'configure', config: correctConfig })}
-        >
+      {isFaultyConfig(currentRun(state).config) && (
+        <button type="button" onClick={fixBug}>
           Fix the bug
         </button>
       )}

@@ -61,7 +61,7 @@ export function RunPage({ state, dispatch, flow, stepControls, digitKeyHandler }
           <LessonView state={state} lessonNumber={lesson} flow={flow} dispatch={dispatch} />
         )}
         <InvariantList
-          invariants={invariantsAt(run, moment.acceptorStep, scope)}
+          invariants={invariantsAt(run, moment.acceptorStep, scope, shown.proof)}
           subject={shown.subject}
           playback={playback}
           cursor={moment.acceptorStep}

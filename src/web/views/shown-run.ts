@@ -1,10 +1,12 @@
 /** Decides how much of the current run the page shows, so that a lesson keeps its answer. */
 
+import { slotOf } from '../../../model/slots.js';
 import type { InvariantScope } from '../lessons/invariants.js';
-import type { AnswerCell } from '../lessons/lesson.js';
+import { type AnswerCell, type ProofLink, namedRequestOf } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { PictureSource } from '../picture/picture.js';
 import {
+  type BallotCell,
   type BallotTable,
   buildBallotTable,
   cellKey,
@@ -17,7 +19,7 @@ import {
   stepDetailsAt,
   tableFocusOf,
 } from '../playback/focus.js';
-import { withoutSpoilers } from '../playback/playback.js';
+import { type Playback, withoutSpoilers } from '../playback/playback.js';
 import { withDoublePayment } from '../playback/replicas.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import type { LessonFlow } from './flow.js';
@@ -27,11 +29,20 @@ export interface ShownRun extends PictureSource {
   /** True up to the step of an unanswered question. */
   readonly isConcealed: boolean;
   readonly scope: InvariantScope;
+  /** The links of a lesson's proof that the student has reached. */
+  readonly proof: readonly ProofLink[];
   /** The invariant that the lesson teaches, once it may be named. */
   readonly subject: string | undefined;
   readonly concealedCell: AnswerCell | undefined;
   readonly answerCell: AnswerCell | null;
 }
+
+const TRIMMED_CELL: BallotCell = { kind: 'trimmed', values: [], violatesPromise: false };
+
+const withoutChoices = (playback: Playback): Playback => ({
+  ...playback,
+  rows: playback.rows.map((row) => ({ ...row, outcomes: [], announcements: [] })),
+});
 
 export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: LessonFlow): ShownRun {
   const { cursor, furthestStep, answerCell } = state;
@@ -47,6 +58,11 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
   const whole = hasPayments ? withDoublePayment(playbackOfRun(run)) : playbackOfRun(run);
   const lastConcealedStep = hidesSpoilers ? lessonRun!.questionStep : -1;
   const isConcealed = cursor <= lastConcealedStep;
+  const concealsChoices = isConcealed && !lessonRun!.statesChoice;
+  const isAtQuestion = cursor === lastConcealedStep;
+  const seen = hidesSpoilers ? withoutSpoilers(whole, furthestStep) : whole;
+  const answeredRuns =
+    lessonRun && lesson!.runs.slice(0, lesson!.runs.indexOf(lessonRun) + (isConcealed ? 0 : 1));
   const subject = lessonRun?.proofLink?.invariant ?? lesson?.invariant;
   const concealedCell =
     isConcealed && lessonRun!.concealsAnswerCell && cursor >= lessonRun!.questionStep - 1
@@ -56,11 +72,14 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
   const freeScope = config.origin?.violatedRules?.length ? { subject: 'Agreement' } : 'all';
   return {
     run,
-    playback: hidesSpoilers ? withoutSpoilers(whole, furthestStep) : whole,
-    participants: { playback: whole, config, requests, lastConcealedStep },
+    playback: concealsChoices ? withoutChoices(seen) : seen,
+    participants: { playback: whole, config, requests, lastConcealedStep, concealsChoices },
     hidesIdleLeaders: lessonRun !== null,
     concealedAcceptor: concealedCell?.acceptor,
+    namedRequest: isAtQuestion ? namedRequestOf(lessonRun!) : undefined,
+    concealsProgress: isAtQuestion,
     isConcealed,
+    proof: answeredRuns?.flatMap(({ proofLink }) => proofLink ?? []) ?? [],
     scope: lessonRun === null ? freeScope : isConcealed ? 'goal' : { subject: subject! },
     subject: isConcealed ? undefined : subject,
     concealedCell,
@@ -68,9 +87,33 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
   };
 }
 
-export function tableAt({ playback, concealedCell }: ShownRun, step: number): BallotTable {
+/** The table is a history, so it would still show a vote that its acceptor has trimmed from a log. */
+function withTrimmedCells(
+  table: BallotTable,
+  { run, playback }: ShownRun,
+  step: number,
+): BallotTable {
+  if (!table.isLog) return table;
+  const { acceptors } = playback.clusterAt(step);
+  const learns = run.actions.slice(0, step).filter((action) => action.kind === 'learn');
+  const isTrimmed = (acceptor: number, slot: number): boolean =>
+    learns.some(
+      (learn) => learn.acceptor === acceptor && slotOf(playback.protocol, learn.value!) === slot,
+    ) && (acceptors[acceptor]!.state as { votes?: unknown[] }).votes?.[slot] === null;
+  const rows = table.rows.map((row, slot) => ({
+    ...row,
+    cells: row.cells.map((cell, acceptor) => (isTrimmed(acceptor, slot) ? TRIMMED_CELL : cell)),
+  }));
+  return { ...table, rows };
+}
+
+export function tableAt(shown: ShownRun, step: number): BallotTable {
+  const { playback, concealedCell, participants } = shown;
   const states = Array.from({ length: step + 1 }, (_, index) => playback.clusterAt(index));
-  const table = buildBallotTable(playback.protocol, states);
+  const whole = withTrimmedCells(buildBallotTable(playback.protocol, states), shown, step);
+  const table = participants.concealsChoices
+    ? { ...whole, rows: whole.rows.map((row) => ({ ...row, chosen: [] })) }
+    : whole;
   return concealedCell ? concealCell(table, concealedCell) : table;
 }
 

@@ -4,10 +4,13 @@ import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../model/slots.js';
 import type { Vote } from '../../../model/types.js';
 import { invariantsAt } from '../lessons/invariants.js';
+import { runAfterFix, runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
+import { momentOf } from '../picture/moment.js';
+import { pictureAt } from '../picture/picture.js';
 import { remarkOf } from '../playback/remark.js';
 import { clusterAt, executeRun } from '../run/run.js';
-import { lessonFlowOf, openAnswer, openLesson, stateFromHash } from './flow.js';
+import { isFaultyConfig, lessonFlowOf, openAnswer, openLesson, stateFromHash } from './flow.js';
 import { type PageState, INITIAL_PAGE_STATE, currentRun, reducePageState } from './page-state.js';
 import { focusAt, shownRunOf, tableAt } from './shown-run.js';
 
@@ -19,7 +22,10 @@ function screenOf(state: PageState) {
   const { names, rows } = shown.playback;
   const remarks = table.rows.map((row) => remarkOf(row, table, names, shown.isConcealed).text);
   return {
+    shown,
+    table,
     invariants: invariantsAt(shown.run, cursor, shown.scope),
+    picture: pictureAt(shown, momentOf(cursor)),
     remarks,
     words: [
       rows[cursor - 1]?.sentence,
@@ -75,6 +81,55 @@ describe.each(QUESTIONS)('lesson $lesson, $label', ({ lesson, lessonRun }) => {
     }
   });
 
+  const { question, introduction } = { ...LESSONS[lesson - 1]!, ...lessonRun };
+  const isFaulty = isFaultyConfig(runOfLesson(lessonRun).config);
+  const asked = stepsOf(opened)[lessonRun.questionStep]!;
+
+  it('says what is chosen before the answer only if the question does', () => {
+    const premises = question.replace(/[^.]*\?$/, '');
+    const statesChoice = premises.includes('chose');
+    const { remarks, shown, picture } = screenOf(asked);
+    const steps = shown.playback.rows.flatMap(({ outcomes }) => outcomes);
+    expect([remarks, steps].map((texts) => texts.join().includes('chosen'))).toEqual([
+      statesChoice,
+      statesChoice,
+    ]);
+    const logs = picture.learners.flatMap(({ facts }) => facts.map(({ text }) => text));
+    expect(/x\d/.test(logs.join()) && !statesChoice).toBe(false);
+  });
+
+  it('draws the nodes that its introduction names', () => {
+    const { leaders, acceptors, clients, learners } = screenOf(opened).picture;
+    expect([...leaders, ...acceptors, ...clients, ...learners].map(({ id }) => id)).toEqual(
+      expect.arrayContaining(introduction.match(/\b[acpr]\d\b/g) ?? []),
+    );
+  });
+
+  it.runIf(isFaulty)('has a repaired run', () => {
+    const run = runAfterFix(lessonRun);
+    const { answerCell } = lessonRun;
+    const command = { ...openLesson(lesson, lessonRun, run.actions.length), run, answerCell };
+    const fixed = reducePageState(opened, command);
+    expect(executeRun(run).invalidStep).toBeNull();
+    expect(lessonFlowOf(fixed).isRuleRestored).toBe(true);
+    const { invariants, remarks } = screenOf(fixed);
+    expect(invariants.filter(({ status }) => status !== 'holds')).toEqual([]);
+    expect(remarks.join()).toContain('is chosen');
+  });
+
+  it.runIf(isFaulty)('never words a broken invariant as if it held', () => {
+    const run = runOfLesson(lessonRun);
+    const scope = { subject: LESSONS[lesson - 1]!.invariant };
+    const sentences = invariantsAt(run, run.actions.length, scope).flatMap(
+      ({ failure, sentence }) => (failure ? sentence : []),
+    );
+    const holding = [scope, 'all' as const].flatMap((shown) =>
+      invariantsAt(runAfterFix(lessonRun), 0, shown),
+    );
+    expect(sentences.length).toBeGreaterThan(0);
+    expect(holding.filter(({ sentence }) => sentences.includes(sentence))).toEqual([]);
+  });
+
   it.skipIf(lessonRun.config.isRegister)('calls nothing safe that is not', { tags: 'long' }, () => {
     const states = [
       reducePageState(opened, { kind: 'reveal', answerCell: lessonRun.answerCell }),
@@ -128,13 +183,30 @@ describe('the invariants', () => {
 
   it('say in words which promise was broken', () => {
     const [first] = screenOf(stateFromHash('lesson=6&at=9')!).invariants;
-    expect(first!.failure!.reason).toBe('a1 voted below ballot 2, which it had promised');
+    expect(first!.sentence).toBe('a1 voted below ballot 2, which it had promised.');
+  });
+
+  it('lead with what went wrong', () => {
+    expect(
+      screenOf(stateFromHash('lesson=5&at=12')!).invariants.map(({ sentence }) => sentence),
+    ).toEqual(['A proposal is unsafe.', 'x and y are both chosen.']);
+  });
+
+  it('name no quorum that the run may not have', () => {
+    const [first] = screenOf(stateFromHash('cluster=3,2,2,2&quorums=2,1')!).invariants;
+    expect(first!.failure!.reason).toBe('among 3 acceptors, 2 promises can miss 1 vote');
   });
 
   it("give a log's reasons in its own names", () => {
     const [first] = screenOf(stateFromHash('lesson=16&at=9')!).invariants;
     expect(first!.failure!.reason).toContain('x1 in ballot 1');
   });
+});
+
+it('shows a slot as trimmed until its acceptor votes in it again', () => {
+  const cellAt = (step: number) =>
+    screenOf(stateFromHash(`lesson=16&at=${step}`)!).table.rows[0]!.cells[1]!.kind;
+  expect([6, 7, 11, 12].map(cellAt)).toEqual(['voted', 'trimmed', 'trimmed', 'voted']);
 });
 
 it.each([

@@ -14,7 +14,7 @@ export const LESSON_OUTCOMES: readonly (readonly [
   [1, 1, 6, null, 0, null],
   [2, 1, 8, 'QuorumsIntersect', 0, 8],
   [3, 1, 9, 'OneValuePerBallot', 7, 9],
-  [4, 1, 24, null, 0, null],
+  [4, 1, 21, null, 0, null],
   [5, 1, 12, 'SafeAt', 10, 12],
   [6, 1, 12, 'PromiseKept', 9, 12],
   [6, 2, 13, 'PromiseKept', 10, 13],
