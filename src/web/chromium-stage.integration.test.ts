@@ -107,7 +107,7 @@ const checkAllLessonLayouts = (
         const board = boundingBox('.board')!;
         const figures = [
           ...document.querySelectorAll(
-            '.body, .caption > *, .acceptor .name, .envelope.dot, .label, .field .node, .learners .node, .ballots tbody, .board > .views',
+            '.body, .caption > *, .picture-key, .acceptor .name, .envelope.dot, .label, .field .node, .learners .node, .ballots tbody, .board > .views',
           ),
         ]
           .map((element) => ({

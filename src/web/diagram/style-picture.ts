@@ -12,8 +12,9 @@ export const PICTURE_STYLE = `
 .field > * { position: absolute; }
 .wires { inset: 0; width: 100%; height: 100%; stroke: var(--line); stroke-width: 1.5; }
 .wires .busy { stroke: var(--value, var(--ink)); stroke-width: 2.5; }
+.wires .cut { stroke-dasharray: 2 7; }
 .row-label { left: 0; translate: 0 -50%; color: var(--dim); }
-.compact .row-label, .compact .word { display: none; }
+.compact .word { display: none; }
 .field > button, .client { translate: -50% -50%; }
 .field > button, .field > button:hover:not(:disabled) { padding: 0; border: 0; min-height: 0; background: none; color: inherit; }
 .field > .leader, .field > .acceptor { z-index: 2; width: var(--disc); height: var(--disc); border-radius: 50%; }
@@ -22,26 +23,48 @@ export const PICTURE_STYLE = `
 border: .18em solid var(--value, var(--ink)); border-radius: inherit; background: var(--paper); font-weight: 700; }
 .field > :hover > .body, .field > [aria-expanded=true] > .body { box-shadow: 0 0 0 .25em var(--line); }
 .field > .faulty > .body { box-shadow: 0 0 0 .2em var(--paper), 0 0 0 .42em var(--bad); }
-.body .name { max-width: 100%; overflow: hidden; text-overflow: ellipsis; font-size: calc(var(--disc) * .33); }
+.body .name { font-size: calc(var(--disc) * .33); }
+.leader .name.long { max-width: 100%; font-size: max(.7em, var(--disc) * .18); line-height: 1.1; white-space: normal; overflow-wrap: anywhere; }
 .leader .body { background: color-mix(in srgb, var(--value, var(--paper)) 12%, var(--paper)); }
-.acceptor .name { position: absolute; top: calc(100% + .35em); max-width: 120%; font-size: 1.05em; }
-.vote { padding: 0 .2em; border-radius: .3em; background: var(--value); color: var(--on); font-size: calc(var(--disc) * .22); }
-.body:not(:has(.vote + .vote)) .vote { position: absolute; display: grid; place-items: center; \
-border-radius: 50%; font-size: calc(var(--disc) * .42); inset: -.11em; }
+.acceptor .name { position: absolute; top: calc(100% + .35em); font-size: 1.05em; }
+.acceptor .name.long { max-width: var(--column); overflow: hidden; text-overflow: ellipsis; font-size: .85em; }
+.vote { padding: 0 .25em; border-radius: .3em; background: var(--value); color: var(--on); font-size: max(.75em, var(--disc) * .2); line-height: 1.15; }
+.vote small { font-size: 1em; font-weight: 400; }
+.acceptor .body:has(.vote + .vote) { flex-flow: column; align-items: center; }
+.acceptor .badge { top: -.75em; right: -.8em; font-size: min(1em, var(--disc) * .28); }
+.acceptor .body:has(.vote + .vote) .badge { top: -1.1em; right: -1em; }
+.body:not(:has(.vote + .vote)) .vote { position: absolute; display: grid; place-content: center; padding: 0; \
+border-radius: 50%; font-size: calc(var(--disc) * .37); line-height: 1; inset: -.13em; }
+.body:not(:has(.vote + .vote)) small { font-size: .64em; line-height: 1.2; }
 .badge { position: absolute; top: -.5em; right: -.6em; min-width: 1.7em; padding: .1em .25em; border: .15em solid var(--paper); \
 border-radius: 1em; background: var(--ink); color: var(--paper); font-weight: 700; text-align: center; }
-.caption { position: absolute; left: calc(100% + 1em); bottom: 0; display: grid; gap: .15em; text-align: left; font-weight: 400; }
+.leader .badge { border-color: var(--ink); border-radius: .4em; background: var(--paper); color: var(--ink); padding: 0 .2em; min-width: 1.5em; right: -.5em; }
+.caption { position: absolute; left: calc(100% + 1.05em); top: calc(var(--caption-top) - .18em); display: grid; width: max-content; \
+max-width: var(--caption-width); border-radius: .3em; background: var(--paper); text-align: left; font-weight: 400; }
 .caption .word { color: var(--dim); }
-.caption b { color: var(--value); }
-.compact .caption { left: calc(100% + .75em); top: .9em; bottom: auto; width: 3em; gap: 0; }
-.pips { display: inline-flex; gap: .2em; vertical-align: -.08em; }
-.compact .pips { flex-wrap: wrap; }
+.proposal { display: grid; }
+.compact .proposal { display: flex; flex-wrap: wrap; gap: 0 .4em; }
+.proposal b { color: var(--value); }
+.promise { display: flex; flex-wrap: wrap; align-items: center; gap: 0 .35em; padding-left: .3em; border-left: .25em solid transparent; \
+font-size: .85em; line-height: 1.41; }
+.promise.in-quorum { border-color: var(--ink); }
+.promise .note { color: var(--dim); }
+.promise.mistaken .note { color: var(--bad); }
+.reported { padding: 0 .25em; border-radius: .3em; color: var(--value); line-height: 1.25; }
+.reported.adopted { background: var(--value); color: var(--on); }
+.reported.ignored { outline: .12em solid var(--bad); outline-offset: -.1em; text-decoration: line-through var(--bad); }
+.pips { display: inline-flex; flex-wrap: wrap; gap: .2em; vertical-align: -.08em; }
 .pips i { width: .85em; height: .85em; border: .13em solid var(--dim); border-radius: 50%; }
 .pips .received { border: 0; background: var(--value, var(--ink)); }
-.pips .rejected, .acceptor:is(.crashed, .down) .body::after { border: 0; border-radius: 0; background: var(--bad); \
+.pips .rejected, :is(.crashed, .down) > .body::after { border: 0; border-radius: 0; background: var(--bad); \
 clip-path: polygon(0 18%, 18% 0, 50% 32%, 82% 0, 100% 18%, 68% 50%, 100% 82%, 82% 100%, 50% 68%, 18% 100%, 0 82%, 32% 50%); }
-.acceptor:is(.crashed, .down) .body { border: .18em dashed var(--dim); background: var(--soft); }
-.acceptor:is(.crashed, .down) .body::after { content: ''; position: absolute; inset: 22%; }
+.field > :is(.crashed, .down) > .body { border: .18em dashed var(--dim); background: var(--soft); }
+:is(.crashed, .down) > .body::after { content: ''; position: absolute; inset: 22%; }
+.leader.down .body::after { inset: -12% 68% 68% -12%; }
+.leader.down .caption { top: calc(50% - .6em); color: var(--dim); }
+.barrier { position: absolute; left: 50%; bottom: calc(100% + .7em); translate: -50%; padding: 0 .3em; border-block: .15em solid var(--ink); \
+background: var(--paper); font-size: .85em; }
+.leader .barrier { top: calc(100% + .7em); bottom: auto; }
 .acceptor.crashed .body::after { inset: -8% 62% 62% -8%; clip-path: polygon(70% 0, 10% 58%, 44% 58%, 30% 100%, 90% 40%, 56% 40%); }
 .acceptor.down .vote { display: none !important; }
 
@@ -52,10 +75,9 @@ background: var(--value, var(--paper)); font-size: .92em; font-weight: 700; }
 .envelope .label::before { content: '↓ ' / ''; }
 .envelope.upwards .label::before { content: '↑ ' / ''; }
 .envelope.lost .label { border: .12em dashed var(--bad); background: var(--paper); color: var(--bad); text-decoration: line-through; }
-.envelope .point:not([data-letter]) { width: .8em; height: .8em; border: .13em solid var(--dim); border-radius: 50%; \
-background: var(--paper); }
-.envelope .point[data-letter]::before { content: attr(data-letter); display: block; min-width: 1.4em; padding: 0 .15em; border-radius: 1em; \
-background: var(--value); color: var(--on); font-size: .75em; font-weight: 700; line-height: 1.4; }
+.envelope.named .label { outline: .15em solid var(--ink); outline-offset: .12em; }
+.point, .sample-request { min-width: 1.5em; padding: 0 .25em; border: .12em solid var(--value, var(--dim)); border-radius: 1em; \
+background: var(--paper); color: var(--value, var(--dim)); font-size: .75em; font-weight: 700; line-height: 1.26; }
 .envelope:is(:hover, [aria-expanded=true]):not(:disabled) { box-shadow: 0 0 0 .2em var(--line); }
 .moving .envelope { transition: left ${TRAVEL_MS}ms ease-in, top ${TRAVEL_MS}ms ease-in; }
 .moving .envelope.new { animation: leave ${TRAVEL_MS}ms ease-out; }
@@ -64,6 +86,16 @@ background: var(--value); color: var(--on); font-size: .75em; font-weight: 700; 
 @keyframes leave { from { left: var(--from-x); top: var(--from-y); } }
 @keyframes pop { from { scale: .4; } }
 @keyframes shake { 25% { rotate: -9deg; } 75% { rotate: 9deg; } }
+
+.picture-key { right: 0; bottom: 0; color: var(--dim); }
+.picture-key > span { display: flex; align-items: center; gap: .45em; font-size: .8em; line-height: 1.43; white-space: nowrap; }
+.picture-key i { flex: none; display: grid; place-content: center; width: 1.2em; min-width: 0; height: 1.2em; font-size: 1em; }
+.sample-adopted { border-radius: .3em; background: linear-gradient(90deg, var(--v0) 50%, var(--v1) 0); scale: 1 .75; }
+.sample-quorum { background: var(--ink); scale: .22 1; }
+.sample-promise { border-radius: 50%; background: var(--ink); color: var(--paper); }
+.sample-ballot { border: .12em solid; border-radius: .3em; color: var(--ink); }
+:is(.sample-request, .sample-ballot, .sample-promise)::before { content: '1'; font: 700 .75em/1 system-ui, sans-serif; }
+.sample-open, .sample-never { border-radius: .25em; }
 
 .client { z-index: 2; width: max-content; }
 .client .node, .learners .node { padding: .1em .7em; border: 2px solid var(--line); border-radius: .6em; background: var(--paper); \
@@ -97,11 +129,11 @@ padding: .4em; border: 1px solid var(--line); border-radius: .6em; background: v
 .cell { text-align: center; }
 .box { position: relative; display: inline-flex; flex-wrap: wrap; place-content: center; gap: 2px; vertical-align: middle; \
 min-width: calc(var(--row) * .72); min-height: calc(var(--row) * .72); max-width: 100%; border-radius: .4em; }
-.cell:not(.voted) .box { border: .12em dashed var(--dim); }
-.cell.never .box { border: .12em solid var(--line); background: repeating-linear-gradient(135deg, var(--dim) 0 1.5px, transparent 1.5px 6px); }
+.cell:not(.voted) .box, .sample-open { border: .12em dashed var(--dim); }
+.cell.never .box, .sample-never { border: .12em solid var(--line); background: repeating-linear-gradient(135deg, var(--dim) 0 1.5px, transparent 1.5px 6px); }
 .value { display: inline-block; padding: 0 .3em; border-radius: .4em; background: var(--value); color: var(--on); font-weight: 700; white-space: nowrap; }
 .box .value { min-width: calc(var(--row) * .72); max-width: 100%; line-height: calc(var(--row) * .72); overflow: hidden; text-overflow: ellipsis; }
-.box .badge { font-size: .7em; top: -.45em; right: -.9em; }
+.vote-ballot { position: absolute; left: calc(100% + .5em); top: calc(50% - .6em); font-size: .85em; white-space: nowrap; }
 .mark-deciding .box { outline: 2px solid var(--ink); outline-offset: 2px; }
 :is(.mark-wrong, .cell.odd) .box { outline: 3px solid var(--bad); outline-offset: 2px; }
 .mark-answer .box { outline: 3px solid var(--ink); outline-offset: 2px; }

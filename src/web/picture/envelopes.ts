@@ -3,9 +3,10 @@
 import { valueColour, valueLabel } from '../diagram/labels.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
-import type { Delivery } from '../run/run-action.js';
+import { type Delivery, isSameRunAction } from '../run/run-action.js';
 import { type Run, executeRun } from '../run/run.js';
 import { type RequestInFlight, requestTakenBy, requestsInFlightAfter } from '../run/traffic.js';
+import { drawnBallot } from './drawn.js';
 import type { Moment } from './moment.js';
 
 export interface Envelope {
@@ -16,11 +17,13 @@ export interface Envelope {
   readonly text: string;
   /** The class of the value that it proposes or votes for. */
   readonly colour?: string | undefined;
-  /** That value, for a dot. */
-  readonly letter?: string | undefined;
+  /** What a request's dot says: its ballot, and then its value. */
+  readonly shortText?: string;
   readonly status: 'in flight' | 'arriving' | 'delivered' | 'lost';
   /** True if the current step concerns it. Other messages are dots. */
   readonly isCurrent: boolean;
+  /** True if a question names it, which gives it a label too. */
+  readonly isNamed?: boolean;
   /** True if it leaves its sender in this step. */
   readonly isNew: boolean;
   /** Set for a request. */
@@ -32,7 +35,8 @@ const MAX_DRAWN_REQUESTS = 30;
 
 function envelopeOf(run: Run, request: RequestInFlight, step: number): Envelope {
   const { config } = run;
-  const { names } = executeRun(run);
+  const execution = executeRun(run);
+  const { names } = execution;
   const { id, delivery, sentInStep } = request;
   const ballot = names.ballot(delivery.ballot);
   const isAccept = delivery.kind === 'vote';
@@ -42,7 +46,9 @@ function envelopeOf(run: Run, request: RequestInFlight, step: number): Envelope 
     to: names.acceptor(delivery.acceptor),
     text: isAccept ? `accept(${ballot}, ${shortValueName(delivery, names)})` : `prepare(${ballot})`,
     colour: isAccept ? valueColour(delivery, names) : undefined,
-    letter: isAccept ? valueLabel(delivery, names) : undefined,
+    shortText:
+      drawnBallot(delivery.ballot, execution) +
+      (isAccept ? `, ${valueLabel(delivery, names)}` : ''),
     status: 'in flight',
     isCurrent: sentInStep === step,
     isNew: sentInStep === step,
@@ -81,10 +87,18 @@ function replyEnvelopes(run: Run, { step, phase }: Moment): Envelope[] {
   ];
 }
 
-export const envelopesAt = (run: Run, moment: Moment): Envelope[] => [
-  ...requestsInFlightAfter(run.actions.slice(0, moment.step), run.config.acceptors)
-    .slice(-MAX_DRAWN_REQUESTS)
-    .map((request) => envelopeOf(run, request, moment.step)),
+function waitingEnvelopes(run: Run, { step }: Moment, namedRequest?: Delivery): Envelope[] {
+  const requests = requestsInFlightAfter(run.actions.slice(0, step), run.config.acceptors);
+  const named = requests.find(
+    ({ delivery }) => namedRequest && isSameRunAction(delivery, namedRequest),
+  );
+  return requests
+    .filter((request, index) => request === named || requests.length - index <= MAX_DRAWN_REQUESTS)
+    .map((request) => ({ ...envelopeOf(run, request, step), isNamed: request === named }));
+}
+
+export const envelopesAt = (run: Run, moment: Moment, namedRequest?: Delivery): Envelope[] => [
+  ...waitingEnvelopes(run, moment, namedRequest),
   ...takenEnvelopes(run, moment),
   ...replyEnvelopes(run, moment),
 ];

@@ -3,14 +3,17 @@
 import type { ComponentChildren, RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { NodeCard } from '../cluster/cluster-view.js';
+import type { BallotTable } from '../playback/ballot-table.js';
 import type { RunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import type { Envelope } from './envelopes.js';
 import { Acceptor, Leader, Message } from './figures.js';
+import { KeyView } from './key-view.js';
+import { keyOf } from './key.js';
 import { type Box, type Field, type Layout, layOut } from './layout.js';
 import { MenuView } from './menu-view.js';
 import { menuOfNode, menuOfRequest } from './menus.js';
-import type { Picture } from './picture.js';
+import type { Figure, Picture } from './picture.js';
 
 export interface PictureControl {
   readonly run: Run;
@@ -25,12 +28,15 @@ export interface PictureControl {
 
 interface PictureViewProps {
   readonly picture: Picture;
+  /** The table below the picture, whose cells the key explains too. */
+  readonly table?: BallotTable;
   /** True if changes are animated. */
   readonly isMoving: boolean;
   readonly control: PictureControl;
 }
 
 const MIN_TARGET_PX = 24.5;
+const ROW_LABEL_WIDTH = 6;
 
 function useField(element: RefObject<HTMLElement | null>): Field {
   const [field, setField] = useState<Field>({ width: 50, height: 24, target: 1.6 });
@@ -56,24 +62,28 @@ const placed = ({ x, y }: Box) => ({ left: `${x}em`, top: `${y}em` });
 
 function Wires({ picture, layout }: { readonly picture: Picture; readonly layout: Layout }) {
   const { clients, leaders, acceptors, envelopes } = picture;
-  const wires = leaders
-    .filter(({ isHidden }) => !isHidden)
-    .flatMap(({ id }) =>
-      [...clients.filter((client) => client.leaders.includes(id)), ...acceptors].map(
-        (peer) => [id, peer.id] as const,
-      ),
-    );
+  const wires = leaders.flatMap(({ id }) =>
+    [...clients.filter((client) => client.leaders.includes(id)), ...acceptors].map(
+      (peer) => [id, peer.id] as const,
+    ),
+  );
+  const cutIds = [...leaders, ...acceptors].filter(({ isCut }) => isCut).map(({ id }) => id);
   return (
     <svg class="wires" aria-hidden="true">
       {wires.map((ends) => {
         const [start, end] = ends.map((id) => layout.nodes.get(id)!) as [Box, Box];
         const current = envelopes.find(
-          ({ isCurrent, from, to }) => isCurrent && ends.includes(from) && ends.includes(to),
+          ({ isCurrent, isNamed, from, to }) =>
+            (isCurrent || isNamed) && ends.includes(from) && ends.includes(to),
         );
         return (
           <line
             key={ends.join()}
-            class={current && `busy ${current.colour ?? ''}`}
+            class={
+              ends.some((id) => cutIds.includes(id))
+                ? 'cut'
+                : current && `busy ${current.colour ?? ''}`
+            }
             {...{ x1: `${start.x}em`, y1: `${start.y}em`, x2: `${end.x}em`, y2: `${end.y}em` }}
           />
         );
@@ -82,24 +92,31 @@ function Wires({ picture, layout }: { readonly picture: Picture; readonly layout
   );
 }
 
+function captionStyle({ nodes, captions, captionWidth, disc }: Layout, id: string, index: number) {
+  const { y, height } = captions[index]!;
+  const top = y - height / 2 - (nodes.get(id)!.y - disc / 2);
+  return { '--caption-top': `${top}em`, '--caption-width': `${captionWidth}em` };
+}
+
 function messageStyle(envelope: Envelope, { nodes, spots }: Layout) {
   const { x, y } = nodes.get(envelope.from)!;
   return { ...placed(spots.get(envelope)!), '--from-x': `${x}em`, '--from-y': `${y}em` };
 }
 
 function messageClass(envelope: Envelope, { nodes, spots }: Layout): string {
-  const { from, to, status, colour = '', isNew } = envelope;
+  const { from, to, status, colour = '', isNew, isNamed } = envelope;
   const direction = nodes.get(from)!.y < nodes.get(to)!.y ? 'downwards' : 'upwards';
   const size = spots.get(envelope)!.isDot ? 'dot' : 'pill';
-  return `envelope ${size} ${direction} ${status.replace(' ', '-')} ${colour} ${isNew ? 'new' : ''}`;
+  return `envelope ${size} ${direction} ${status.replace(' ', '-')} ${colour} ${isNew ? 'new' : ''} ${isNamed ? 'named' : ''}`;
 }
 
-export function PictureView({ picture, isMoving, control }: PictureViewProps) {
+export function PictureView({ picture, table, isMoving, control }: PictureViewProps) {
   const { clients, leaders, acceptors } = picture;
   const { run, cursor } = control;
   const element = useRef<HTMLDivElement>(null);
   const field = useField(element);
-  const layout = layOut(picture, field);
+  const keyEntries = keyOf(picture, table);
+  const layout = layOut(picture, field, keyEntries);
   const envelopes = picture.envelopes.filter((envelope) => layout.spots.has(envelope));
   const [selectedId, select] = useState<string | null>(null);
   useLayoutEffect(() => select(null), [run, cursor]);
@@ -123,13 +140,18 @@ export function PictureView({ picture, isMoving, control }: PictureViewProps) {
       select(selectedId === id ? null : id);
     },
   });
-  const node = (id: string, classes: string, isFaulty: boolean, children: ComponentChildren) => (
+  const node = (
+    { id, health, isFaulty }: Figure,
+    classes: string,
+    children: ComponentChildren,
+    style = {},
+  ) => (
     <button
       type="button"
       key={id}
       data-key={id}
-      class={`${classes}${isFaulty ? ' faulty' : ''}`}
-      style={placed(layout.nodes.get(id)!)}
+      class={`${classes} ${health}${isFaulty ? ' faulty' : ''}`}
+      style={{ ...placed(layout.nodes.get(id)!), ...style }}
       {...opener(id)}
     >
       {children}
@@ -155,7 +177,8 @@ export function PictureView({ picture, isMoving, control }: PictureViewProps) {
   };
   const modes = { moving: isMoving, compact: layout.isCompact, 'with-clients': clients.length > 0 };
   const rowLabel = (text: string, id: string | undefined) =>
-    id && (
+    id &&
+    layout.nodes.get(id)!.x - layout.disc / 2 > ROW_LABEL_WIDTH && (
       <span class="row-label" style={{ top: `${layout.nodes.get(id)!.y}em` }}>
         {text}
       </span>
@@ -167,13 +190,17 @@ export function PictureView({ picture, isMoving, control }: PictureViewProps) {
       )}
       role="group"
       aria-label="Nodes and messages"
-      style={{ '--disc': `${layout.disc}em`, '--target': `${field.target}em` }}
+      style={{
+        '--disc': `${layout.disc}em`,
+        '--target': `${field.target}em`,
+        '--column': `${layout.column}em`,
+      }}
       ref={element}
       onClick={() => select(null)}
     >
       <Wires picture={picture} layout={layout} />
-      {leaders.length < 3 && rowLabel('Leaders', leaders[0]?.id)}
-      {acceptors.length < 5 && rowLabel('Acceptors', acceptors[0]!.id)}
+      {rowLabel('Leaders', leaders[0]?.id)}
+      {rowLabel('Acceptors', acceptors[0]!.id)}
       {clients.map((client) => {
         const box = layout.nodes.get(client.id)!;
         return (
@@ -186,24 +213,16 @@ export function PictureView({ picture, isMoving, control }: PictureViewProps) {
           </div>
         );
       })}
-      {leaders
-        .filter(({ isHidden }) => !isHidden)
-        .map((leader) =>
-          node(
-            leader.id,
-            `leader ${leader.proposal?.colour ?? ''}`,
-            leader.isFaulty,
-            <Leader {...leader} />,
-          ),
-        )}
-      {acceptors.map((acceptor) =>
+      {leaders.map((leader, index) =>
         node(
-          acceptor.id,
-          `acceptor ${acceptor.health}`,
-          acceptor.isFaulty,
-          <Acceptor {...acceptor} />,
+          leader,
+          `leader ${leader.proposal?.colour ?? ''}`,
+          <Leader {...leader} />,
+          captionStyle(layout, leader.id, index),
         ),
       )}
+      {acceptors.map((acceptor) => node(acceptor, 'acceptor', <Acceptor {...acceptor} />))}
+      <KeyView entries={keyEntries} box={layout.key} />
       {envelopes.map((envelope) => (
         <button
           type="button"

@@ -4,12 +4,12 @@ import { LESSONS } from '../lessons/lessons.js';
 import { withDoublePayment } from '../playback/replicas.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { serializeRunAction } from '../run/run-action.js';
-import type { Run } from '../run/run.js';
 import { parseRun } from '../run/testing/parse-run.js';
 import { type Box, layOut } from './layout.js';
 import { type Menu, menuOfNode, menuOfRequest } from './menus.js';
 import { type Phase, momentOf } from './moment.js';
 import { type Picture, pictureAt } from './picture.js';
+import { pictureOf } from './testing/pictures.js';
 
 interface Options {
   readonly phase?: Phase;
@@ -24,13 +24,6 @@ function lessonPicture(lesson: number, step: number, options: Options = {}): Pic
   const playback = playbackOfRun(run);
   const participants = { playback, config: run.config, requests, lastConcealedStep };
   return pictureAt({ run, playback, participants, hidesIdleLeaders: true }, momentOf(step, phase));
-}
-
-function pictureOf(run: Run): Picture {
-  const playback = playbackOfRun(run);
-  const participants = { playback, config: run.config, requests: [], lastConcealedStep: -1 };
-  const source = { run, playback, participants, hidesIdleLeaders: false };
-  return pictureAt(source, momentOf(run.actions.length));
 }
 
 const cardOf = ({ clients, learners }: Picture, id: string) =>
@@ -75,10 +68,9 @@ describe('the picture of a lesson', () => {
     ]);
   });
 
-  it('shows a leader from the step before it first acts', () => {
-    const shownAt = (lesson: number, step: number) =>
-      lessonPicture(lesson, step).leaders.flatMap(({ id, isHidden }) => (isHidden ? [] : id));
-    expect([shownAt(1, 6), shownAt(2, 3), shownAt(2, 4)]).toEqual([['p1'], ['p1'], ['p1', 'p2']]);
+  it('shows from the start each leader that acts in the run, and no other', () => {
+    const shownIn = (lesson: number) => lessonPicture(lesson, 0).leaders.map(({ id }) => id);
+    expect([1, 4, 5, 6].map(shownIn)).toEqual([['p1'], ['p1', 'p2'], ['p1', 'p2'], ['p1', 'p2']]);
   });
 
   it('shows what an acceptor stores, also if that differs from what it has sent', () => {
@@ -140,10 +132,16 @@ describe('the picture of a lesson', () => {
       for (const [runIndex, { actions }] of runs.entries())
         for (let step = 0; step <= actions.split(' ').length; step++) {
           const picture = lessonPicture(lesson + 1, step, { runIndex });
-          const { nodes, spots } = layOut(picture, { width: 52, height: 24, target: 1.6 });
+          const { nodes, captions, spots } = layOut(picture, {
+            width: 52,
+            height: 24,
+            target: 1.6,
+          });
           const boxes = [...spots.values()];
           const overlapping = boxes.filter((box) =>
-            [...nodes.values(), ...boxes].some((other) => other !== box && overlap(box, other)),
+            [...nodes.values(), ...captions, ...boxes].some(
+              (other) => other !== box && overlap(box, other),
+            ),
           );
           expect(overlapping, `lesson ${lesson + 1}, step ${step}`).toEqual([]);
           expect(new Set(picture.envelopes.map(({ id }) => id)).size).toBe(

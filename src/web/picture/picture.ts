@@ -2,14 +2,15 @@
 
 import { highestVote, maxBal } from '../../../model/history.js';
 import { includesQuorum, membersOf, setOf } from '../../../model/quorum.js';
-import { type Names, type Vote, NO_BALLOT } from '../../../model/types.js';
+import { type Vote, NO_BALLOT } from '../../../model/types.js';
 import type { SceneNode } from '../cluster/scene.js';
-import { ballotLabel, valueColour, valueLabel } from '../diagram/labels.js';
 import type { Playback } from '../playback/playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
 import type { Delivery } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { acceptorsDownAfter } from '../run/traffic.js';
+import { type PromiseLine, describePromises, lineOf } from './caption.js';
+import { type DrawnVote, drawnBallot, drawnName, drawnVote } from './drawn.js';
 import { type Envelope, envelopesAt } from './envelopes.js';
 import type { Moment } from './moment.js';
 import {
@@ -19,14 +20,16 @@ import {
   clientsAt,
   learnersAt,
 } from './participants.js';
+import { type HeldPromise, promisesAt } from './promises.js';
 
-export interface DrawnValue {
-  readonly label: string;
-  readonly colour: string;
-}
-
-interface Figure {
+export interface Figure {
   readonly id: string;
+  /** The id, shortened to fit. */
+  readonly name: string;
+  /** `crashed` lasts for the step in which an acceptor crashes and restarts. */
+  readonly health: 'up' | 'crashed' | 'down';
+  /** True while its links are cut. */
+  readonly isCut: boolean;
   /** The ballot that it leads or has promised, or ''. */
   readonly ballot: string;
   /** Its state in words, for screen readers. */
@@ -42,15 +45,13 @@ export interface Progress {
 }
 
 export interface LeaderFigure extends Figure {
-  readonly isHidden: boolean;
-  readonly proposal?: DrawnValue | undefined;
+  readonly promises: readonly PromiseLine[];
+  readonly proposal?: DrawnVote | undefined;
   readonly progress?: Progress;
 }
 
 export interface AcceptorFigure extends Figure {
-  readonly votes: readonly DrawnValue[];
-  /** `crashed` lasts for the step in which it crashes and restarts. */
-  readonly health: 'up' | 'crashed' | 'down';
+  readonly votes: readonly DrawnVote[];
 }
 
 export interface Picture {
@@ -66,7 +67,7 @@ export interface PictureSource {
   /** Without what a lesson still hides. */
   readonly playback: Playback;
   readonly participants: Participants;
-  /** Set in a lesson, which shows a leader only from the step before it first acts. */
+  /** Set in a lesson, which leaves out the leaders that never act in its run. */
   readonly hidesIdleLeaders: boolean;
   /** An acceptor whose promise would give away a lesson's answer. */
   readonly concealedAcceptor?: number | undefined;
@@ -82,10 +83,12 @@ interface StoredState {
   readonly votes?: readonly (Vote | null)[];
 }
 
-const drawn = (vote: Vote, names: Names): DrawnValue => ({
-  label: valueLabel(vote, names),
-  colour: valueColour(vote, names),
-});
+const MAX_NAME_LENGTH = 12;
+
+function nameOf({ lanes }: Playback, lane: number): string {
+  const peers = lanes.filter(({ role }) => role === lanes[lane]!.role).map(({ id }) => id);
+  return drawnName(lanes[lane]!.id, peers, MAX_NAME_LENGTH);
+}
 
 const isFaultyAt = ({ rows }: Playback, lane: number, step: number): boolean =>
   rows.slice(0, step).some(({ fault }) => fault?.laneIndex === lane);
@@ -101,24 +104,26 @@ function acceptorAt(source: PictureSource, acceptor: number, step: number): Acce
   const lane = run.config.leaders + acceptor;
   const hasCrashed = rows[step - 1]?.shape === 'crash' && rows[step - 1]!.laneIndex === lane;
   const isDown = acceptorsDownAfter(run.actions.slice(0, step)).has(acceptor);
-  const promise = promised === NO_BALLOT ? '' : ballotLabel(promised, names);
-  const ballot = acceptor === concealedAcceptor ? '?' : promise;
+  const promiseAs = (text: string): string =>
+    acceptor === concealedAcceptor ? '?' : promised === NO_BALLOT ? '' : text;
   const voteTexts = votes.map(
     (cast) => `${shortValueName(cast, names)} in ballot ${names.ballot(cast.ballot)}`,
   );
   return {
     id: names.acceptor(acceptor),
-    ballot,
-    votes: votes.map((cast) => drawn(cast, names)),
+    name: nameOf(playback, lane),
+    ballot: promiseAs(drawnBallot(promised, playback)),
+    votes: votes.map((cast) => drawnVote(cast, playback)),
+    isCut: false,
     health: isDown ? 'down' : hasCrashed ? 'crashed' : 'up',
     isFaulty: isFaultyAt(playback, lane, step),
-    description: `promise: ${ballot || 'none'}, vote: ${voteTexts.join(', ') || 'none'}`,
+    description: `promise: ${promiseAs(names.ballot(promised)) || 'none'}, vote: ${voteTexts.join(', ') || 'none'}`,
   };
 }
 
 /** Counts the replies of the first `step` steps to a ballot's prepare, or else to its proposal. */
 function progressAt(
-  { run, playback }: PictureSource,
+  { run, playback, concealsProgress }: PictureSource,
   ballot: number,
   proposal: Vote | undefined,
   step: number,
@@ -142,19 +147,26 @@ function progressAt(
   return {
     replies: proposal ? 'votes' : 'promises',
     received: senders.length,
-    missing: hasQuorum ? 0 : Math.max(1, smallestQuorum - senders.length),
+    missing: hasQuorum || concealsProgress ? 0 : Math.max(1, smallestQuorum - senders.length),
     rejections: hasQuorum ? 0 : new Set(refusers).size,
   };
 }
 
+const withoutUse = (promise: HeldPromise): HeldPromise => ({
+  ...promise,
+  isInQuorum: false,
+  reports: promise.reports.map(({ ballot, value }) => ({ ballot, value })),
+});
+
 function leaderAt(source: PictureSource, leader: number, moment: Moment): LeaderFigure {
-  const { run, playback, participants, hidesIdleLeaders } = source;
+  const { run, playback, concealsProgress } = source;
   const { names } = playback;
   const { prepares, accepts } = playback.clusterAt(moment.leaderStep);
-  const firstStep = participants.playback.rows.findIndex(({ laneIndex }) => laneIndex === leader);
   const figure = {
     id: leaderName(run.config, leader),
-    isHidden: hidesIdleLeaders && (firstStep < 0 || firstStep > moment.step),
+    name: nameOf(playback, leader),
+    health: 'up' as const,
+    isCut: false,
     isFaulty: isFaultyAt(playback, leader, moment.leaderStep),
   };
   const ballot = Math.max(
@@ -163,22 +175,32 @@ function leaderAt(source: PictureSource, leader: number, moment: Moment): Leader
       (begun) => leaderOf(run.config, begun) === leader,
     ),
   );
-  if (ballot === NO_BALLOT) return { ...figure, ballot: '', description: 'ballot: none' };
+  if (ballot === NO_BALLOT)
+    return { ...figure, ballot: '', promises: [], description: 'ballot: none' };
   // Of several proposals, as in a replicated log, the latest to be sent or voted on is shown.
   const touched = run.actions
     .slice(0, moment.leaderStep)
     .filter((action) => action.kind === 'accept' || action.kind === 'vote');
   const proposal = [...accepts, ...touched].filter((sent) => sent.ballot === ballot).at(-1);
   const progress = progressAt(source, ballot, proposal, moment.leaderStep);
-  const proposing = proposal ? `, proposes ${shortValueName(proposal, names)}` : '';
+  const promises = promisesAt(playback, ballot, proposal, moment.leaderStep).map((promise) =>
+    concealsProgress ? withoutUse(promise) : promise,
+  );
+  const facts = [
+    `ballot: ${names.ballot(ballot)}`,
+    ...describePromises(promises, playback),
+    ...(proposal ? [`proposes ${shortValueName(proposal, names)}`] : []),
+    `${progress.replies}: ${progress.received}`,
+    ...(concealsProgress ? [] : [`missing: ${progress.missing}`]),
+    `rejections: ${progress.rejections}`,
+  ];
   return {
     ...figure,
-    ballot: ballotLabel(ballot, names),
-    proposal: proposal && drawn(proposal, names),
+    ballot: drawnBallot(ballot, playback),
+    promises: promises.map((promise) => lineOf(promise, playback)),
+    proposal: proposal && drawnVote(proposal, playback),
     progress,
-    description:
-      `ballot: ${names.ballot(ballot)}${proposing}, ${progress.replies}: ${progress.received}, ` +
-      `missing: ${progress.missing}, rejections: ${progress.rejections}`,
+    description: facts.join(', '),
   };
 }
 
@@ -201,7 +223,7 @@ export function pictureAt(source: PictureSource, moment: Moment): Picture {
     ),
     learners: learnersAt(participants, moment.leaderStep),
     envelopes: [
-      ...envelopesAt(run, moment),
+      ...envelopesAt(run, moment, source.namedRequest),
       ...ofClients.map((message) => ({
         ...message,
         id: `${message.from} ${message.to}`,

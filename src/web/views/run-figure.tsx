@@ -28,6 +28,7 @@ export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFig
   const [pressed, press] = useState<Toggle | null>(null);
   const view = toggles.find((toggle) => toggle === pressed);
   const picture = pictureAt(shown, moment);
+  const table = tableAt(shown, moment.acceptorStep);
   return (
     <section class={`board with-${view?.toLowerCase() ?? 'picture'}`} aria-label="The run">
       <div class="views" role="group" aria-label="View">
@@ -46,10 +47,10 @@ export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFig
         {view === 'Timeline' ? (
           <Timeline playback={playback} cursor={moment.step} goToStep={goToStep} />
         ) : (
-          <PictureView picture={picture} isMoving={isMoving} control={control} />
+          <PictureView picture={picture} table={table} isMoving={isMoving} control={control} />
         )}
         <BallotTableView
-          table={tableAt(shown, moment.acceptorStep)}
+          table={table}
           focus={focusAt(shown, moment.acceptorStep)}
           playback={playback}
           hidesOutlook={isConcealed}
