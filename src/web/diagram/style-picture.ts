@@ -61,7 +61,7 @@ clip-path: polygon(0 18%, 18% 0, 50% 32%, 82% 0, 100% 18%, 68% 50%, 100% 82%, 82
 .field > :is(.crashed, .down) > .body { border: .18em dashed var(--dim); background: var(--soft); }
 :is(.crashed, .down) > .body::after { content: ''; position: absolute; inset: 22%; }
 .leader.down .body::after { inset: -12% 68% 68% -12%; }
-.leader.down .caption { top: calc(50% - .6em); color: var(--dim); }
+.leader.down .caption { color: var(--dim); }
 .barrier { position: absolute; left: 50%; bottom: calc(100% + .7em); translate: -50%; padding: 0 .3em; border-block: .15em solid var(--ink); \
 background: var(--paper); font-size: .85em; }
 .leader .barrier { top: calc(100% + .7em); bottom: auto; }

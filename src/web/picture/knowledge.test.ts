@@ -93,6 +93,12 @@ describe('a correct leader', () => {
     expect(heldBy(2, steps)).toEqual(['[a2] no vote', '[a3] no vote']);
   });
 
+  it('shows the promise that it used, of two from an acceptor that lost its disk', () => {
+    const steps = `${X_AT_A1} prepare2 prepare2~a1 wipe~a1 prepare2~a1 prepare2~a3`;
+    expect(heldBy(2, `${steps} accept2y`)).toEqual(['[a1] no vote', '[a3] no vote']);
+    expect(heldBy(2, `${steps} accept2x`)).toEqual(['[a1] x in 1 adopted', '[a3] no vote']);
+  });
+
   it('keeps a report as it was sent, when the acceptor votes again', () => {
     const steps = `${X_AT_A1} prepare2 prepare2~a1 prepare2~a2 accept2x accept2x~a1 accept2x~a2`;
     expect(heldBy(2, steps)).toEqual(['[a1] x in 1 adopted', '[a2] no vote']);
@@ -151,6 +157,20 @@ describe('a faulty leader', () => {
   ])('has no quorum where it only believes so (%s)', (mutant, steps, lines) => {
     expect(heldBy(2, steps, { mutants: [mutant] })).toEqual(lines);
   });
+});
+
+it('draws a leader as down and a node as cut off until they are repaired', () => {
+  const faults = `${X_AT_A1} down~p1 cut~p2 cut~a3`;
+  const statesAfter = (steps: string) => {
+    const { leaders, acceptors } = pictureOf(parseRun(steps));
+    const nodes = [...leaders, ...acceptors];
+    return {
+      down: nodes.filter(({ health }) => health === 'down').map(({ id }) => id),
+      cut: nodes.filter(({ isCut }) => isCut).map(({ id }) => id),
+    };
+  };
+  expect(statesAfter(faults)).toEqual({ down: ['p1'], cut: ['p2', 'a3'] });
+  expect(statesAfter(`${faults} up~p1 mend~p2`)).toEqual({ down: [], cut: ['a3'] });
 });
 
 describe('a waiting request', () => {

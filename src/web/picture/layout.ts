@@ -71,10 +71,11 @@ function captionRiseOf({ clients, acceptors }: Picture, { height }: Field, disc:
 
 /** Estimates the size of a caption whose lines wrap at `maxWidth`. */
 function captionSizeOf(
-  { promises, proposal, progress }: LeaderFigure,
+  { promises, proposal, progress, health }: LeaderFigure,
   maxWidth: number,
   isCompact: boolean,
 ): Pick<Box, 'width' | 'height'> {
+  if (health !== 'up') return { width: 'crashed'.length * CHARACTER_WIDTH, height: CAPTION_LINE };
   if (progress === undefined) return { width: 0, height: 0 };
   const pips = progress.received + progress.missing + progress.rejections;
   const count = 1.05 * pips + (isCompact ? 0 : (progress.replies.length + 1) * CHARACTER_WIDTH);

@@ -8,7 +8,7 @@ import type { Playback } from '../playback/playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
 import type { Delivery } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
-import { acceptorsDownAfter } from '../run/traffic.js';
+import { acceptorsDownAfter, cutNodesAfter, leadersDownAfter } from '../run/traffic.js';
 import { type PromiseLine, describePromises, lineOf } from './caption.js';
 import { type DrawnVote, drawnBallot, drawnName, drawnVote } from './drawn.js';
 import { type Envelope, envelopesAt } from './envelopes.js';
@@ -114,7 +114,7 @@ function acceptorAt(source: PictureSource, acceptor: number, step: number): Acce
     name: nameOf(playback, lane),
     ballot: promiseAs(drawnBallot(promised, playback)),
     votes: votes.map((cast) => drawnVote(cast, playback)),
-    isCut: false,
+    isCut: cutNodesAfter(run.actions.slice(0, step)).acceptors.has(acceptor),
     health: isDown ? 'down' : hasCrashed ? 'crashed' : 'up',
     isFaulty: isFaultyAt(playback, lane, step),
     description: `promise: ${promiseAs(names.ballot(promised)) || 'none'}, vote: ${voteTexts.join(', ') || 'none'}`,
@@ -162,11 +162,13 @@ function leaderAt(source: PictureSource, leader: number, moment: Moment): Leader
   const { run, playback, concealsProgress } = source;
   const { names } = playback;
   const { prepares, accepts } = playback.clusterAt(moment.leaderStep);
+  const actions = run.actions.slice(0, moment.leaderStep);
+  const isDown = leadersDownAfter(actions).has(leader);
   const figure = {
     id: leaderName(run.config, leader),
     name: nameOf(playback, leader),
-    health: 'up' as const,
-    isCut: false,
+    health: isDown ? ('down' as const) : ('up' as const),
+    isCut: cutNodesAfter(actions).leaders.has(leader),
     isFaulty: isFaultyAt(playback, leader, moment.leaderStep),
   };
   const ballot = Math.max(
@@ -177,17 +179,18 @@ function leaderAt(source: PictureSource, leader: number, moment: Moment): Leader
   );
   if (ballot === NO_BALLOT)
     return { ...figure, ballot: '', promises: [], description: 'ballot: none' };
+  const ballotFact = `ballot: ${names.ballot(ballot)}`;
+  const leading = { ...figure, ballot: drawnBallot(ballot, playback) };
+  if (isDown) return { ...leading, promises: [], description: ballotFact };
   // Of several proposals, as in a replicated log, the latest to be sent or voted on is shown.
-  const touched = run.actions
-    .slice(0, moment.leaderStep)
-    .filter((action) => action.kind === 'accept' || action.kind === 'vote');
+  const touched = actions.filter((action) => action.kind === 'accept' || action.kind === 'vote');
   const proposal = [...accepts, ...touched].filter((sent) => sent.ballot === ballot).at(-1);
   const progress = progressAt(source, ballot, proposal, moment.leaderStep);
   const promises = promisesAt(playback, ballot, proposal, moment.leaderStep).map((promise) =>
     concealsProgress ? withoutUse(promise) : promise,
   );
   const facts = [
-    `ballot: ${names.ballot(ballot)}`,
+    ballotFact,
     ...describePromises(promises, playback),
     ...(proposal ? [`proposes ${shortValueName(proposal, names)}`] : []),
     `${progress.replies}: ${progress.received}`,
@@ -195,8 +198,7 @@ function leaderAt(source: PictureSource, leader: number, moment: Moment): Leader
     `rejections: ${progress.rejections}`,
   ];
   return {
-    ...figure,
-    ballot: drawnBallot(ballot, playback),
+    ...leading,
     promises: promises.map((promise) => lineOf(promise, playback)),
     proposal: proposal && drawnVote(proposal, playback),
     progress,

@@ -67,8 +67,8 @@ function justifyingQuorum(protocol: Synod, cluster: Cluster, proposal: Vote): Qu
   const adopts = modelProfileOf(protocol).allowsUpdates ? derivesFromHighest : adoptsHighest;
   let largest: Quorum | undefined;
   someQuorum(context, quorumOfPhase1, (acceptors, promises) => {
-    const isLarger = acceptors.length > (largest?.acceptors.length ?? 0);
-    if (isLarger && adopts(promises, context.value, context.ballot))
+    const isAsLarge = acceptors.length >= (largest?.acceptors.length ?? 0);
+    if (isAsLarge && adopts(promises, context.value, context.ballot))
       largest = { acceptors, promises };
     return false;
   });
@@ -100,11 +100,17 @@ function promisesBehind(
     return isFault && !quorum && report.ballot === highestBallotOf(reports) ? 'ignored' : undefined;
   };
   return held.map((promise) => {
-    const isRead = quorum?.acceptors.includes(promise.acceptor) ?? true;
+    // An acceptor that lost its disk can promise twice, and only one of its promises counts.
+    const counted = quorum?.promises[quorum.acceptors.indexOf(promise.acceptor)];
+    const isCounted = (report: Vote): boolean =>
+      !counted || !isInSlot(report) || report.ballot === counted.vote?.ballot;
+    const isRead = !quorum || counted !== undefined;
     return {
       ...promise,
       isInQuorum: promise.isInQuorum && isRead && promise.floor <= slotOf(protocol, proposal.value),
-      reports: promise.reports.map((report) => ({ ...report, use: useOf(report, isRead) })),
+      reports: promise.reports
+        .filter(isCounted)
+        .map((report) => ({ ...report, use: useOf(report, isRead) })),
     };
   });
 }
