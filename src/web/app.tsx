@@ -27,13 +27,13 @@ import { type LogFile, loadLogs } from './playback/trace-file.js';
 import { LabDrawer } from './playground/lab-drawer.js';
 import { OpenLogsView } from './playground/open-logs.js';
 import type { StepControls } from './views/controls.js';
-import { type LessonFlow, lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';
+import { holdsOwnRun, lessonFlowOf, openLesson, openLink, stateFromHash } from './views/flow.js';
 import { Header } from './views/header.js';
 import type { KeyCommand } from './views/keys.js';
 import {
   type PageCommand,
   INITIAL_PAGE_STATE,
-  currentRun,
+  REPLACING_COMMANDS,
   reducePageState,
 } from './views/page-state.js';
 import { RunPage } from './views/run-page.js';
@@ -54,14 +54,33 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
   const [isLabOpen, setLabOpen] = useState(false);
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = lessonFlowOf(state);
-  const { dispatch, ...autoplay } = useAutoplay(state, flow, apply);
+  const keepInHistory = useUrlSync(state, flow, isPresenting, (hash, keptState) => {
+    setPresenting(hasUrlFlag('present', hash));
+    const command = keptState ? ({ kind: 'restore', state: keptState } as const) : openLink(hash);
+    if (command !== null) applyAndPlay(command);
+  });
+  const {
+    dispatch: applyAndPlay,
+    pause,
+    ...autoplay
+  } = useAutoplay(state, flow, isPresenting, apply);
+  const dispatch = (command: PageCommand): void => {
+    if (REPLACING_COMMANDS.includes(command.kind) && holdsOwnRun(state, flow)) keepInHistory();
+    applyAndPlay(command);
+  };
+  // One key or a remote control steps through everything, but a held key stops at a question or an answer.
+  const advance = (isKeyRepeat = false): void => {
+    if (flow.next === null || (isKeyRepeat && flow.next.isPausePoint)) return;
+    pause();
+    dispatch(flow.next.command);
+  };
   const { loadingLabel, readFiles } = useLogLoader(embeddedLogs, (command) => {
     dispatch(command);
     setLabOpen(false);
   });
   const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
     if (typeof command === 'object') digitKeyHandler.current(command.digit);
-    else if (command === 'forward') advance(flow, isKeyRepeat, dispatch);
+    else if (command === 'forward') advance(isKeyRepeat);
     else if (command === 'play') autoplay.toggleAutoplay();
     else if (command === 'present') setPresenting(!isPresenting);
     else if (command === 'lab') setLabOpen(!isLabOpen);
@@ -70,23 +89,10 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
     else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
     else dispatch(COMMAND_BY_KEY[command]);
   };
-  useUrlSync(state, flow, isPresenting, (hash) => {
-    const linkedState = stateFromHash(hash);
-    setPresenting(hasUrlFlag('present', hash));
-    if (linkedState !== null)
-      dispatch({
-        kind: 'open',
-        run: currentRun(linkedState),
-        cursor: linkedState.cursor,
-        lesson: linkedState.lesson,
-        notice: linkedState.notice,
-        isLink: true,
-      });
-  });
   useKeyCommands(onKey);
   useFileDrop(readFiles);
   const openFilesView = <OpenLogsView readFiles={readFiles} />;
-  const stepControls: StepControls = { ...autoplay, advance: () => advance(flow, false, dispatch) };
+  const stepControls: StepControls = { ...autoplay, advance };
   const stepping = { cursor: state.cursor, dispatch, stepControls, nextAction: flow.next };
   return (
     <>
@@ -98,6 +104,19 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
         setLabOpen={setLabOpen}
       />
       <main class="stage">
+        {loadingLabel !== null && (
+          <p class="notice" role="status">
+            Reading and checking {loadingLabel} …
+          </p>
+        )}
+        {state.notice !== null && !flow.isRuleRestored && (
+          <div class="notice" role="alert">
+            <p>{state.notice}</p>
+            <button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>
+              Close
+            </button>
+          </div>
+        )}
         {state.model !== null ? (
           <ModelPage model={state.model} {...stepping} />
         ) : state.trace === null ? (
@@ -131,19 +150,6 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
           {openFilesView}
         </LabDrawer>
       )}
-      {loadingLabel !== null && (
-        <p class="notice" role="status">
-          Reading and checking {loadingLabel} …
-        </p>
-      )}
-      {state.notice !== null && !flow.isRuleRestored && (
-        <div class="notice" role="alert">
-          <p>{state.notice}</p>
-          <button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>
-            Close
-          </button>
-        </div>
-      )}
     </>
   );
 }
@@ -155,18 +161,6 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
 function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
   setLabOpen(true);
   void afterNextPaint().then(() => document.querySelector('.help')?.scrollIntoView());
-}
-
-/**
- * Performs the next action of the current lesson, so that one key or a presenter's remote control
- * can step through all lessons. Holding the key down does not skip past a question or an answer.
- */
-function advance(
-  { next }: LessonFlow,
-  isKeyRepeat: boolean,
-  dispatch: (command: PageCommand) => void,
-): void {
-  if (next !== null && !(isKeyRepeat && next.isPausePoint)) dispatch(next.command);
 }
 
 const COMMAND_BY_KEY: Readonly<

@@ -3,11 +3,16 @@
 import { useEffect, useState } from 'preact/hooks';
 import { TRAVEL_MS } from './diagram/dimensions.js';
 import { isMotionReduced } from './picture/moment.js';
-import { nextAutomaticAction } from './run/automatic.js';
-import { acceptorsDownAfter } from './run/traffic.js';
+import { nextAutomaticStep } from './run/automatic.js';
 import type { StepControls } from './views/controls.js';
 import type { LessonFlow } from './views/flow.js';
-import { type PageCommand, type PageState, currentRun, stepCountOf } from './views/page-state.js';
+import {
+  type PageCommand,
+  type PageState,
+  currentRun,
+  isPlayground,
+  stepCountOf,
+} from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 const STEP_MS = 2 * TRAVEL_MS + 250;
@@ -16,61 +21,63 @@ const FIRST_LESSON_STEP_MS = 2500;
 
 type Dispatch = (command: PageCommand) => void;
 
-/** A link to a later step stays at that step. */
-const playsOnOpening = (lesson: number | null, cursor: number, isLink = false): boolean =>
-  lesson !== null && (!isLink || cursor === 0) && !isMotionReduced();
+/** Who started the playing. */
+type Starter = 'user' | 'page' | null;
 
-/** Returns the controls, and a `dispatch` that starts playing for a lesson and stops when the user steps. */
+function starterOnOpening(lesson: number | null, cursor: number, link?: string): Starter {
+  if (link !== undefined && hasUrlFlag('play', link)) return 'user';
+  // A link to a later step stays at that step.
+  return lesson !== null && (link === undefined || cursor === 0) && !isMotionReduced()
+    ? 'page'
+    : null;
+}
+
+/**
+ * Returns the controls, and a `dispatch` that starts playing for a lesson and stops when the user
+ * steps. In presentation mode, only the user starts it.
+ */
 export function useAutoplay(
   state: PageState,
   { next, isAtQuestion }: LessonFlow,
+  isPresenting: boolean,
   apply: Dispatch,
-): Omit<StepControls, 'advance'> & { readonly dispatch: Dispatch } {
-  const { cursor, lesson, trace, model } = state;
-  const run = currentRun(state);
-  const [isPlaying, setPlaying] = useState(
-    () => hasUrlFlag('play') || playsOnOpening(lesson, cursor, true),
-  );
+): Omit<StepControls, 'advance'> & { readonly dispatch: Dispatch; readonly pause: () => void } {
+  const { cursor, lesson } = state;
+  const [starter, setStarter] = useState(() => starterOnOpening(lesson, cursor, location.hash));
+  const isPlaying = starter === 'user' || (starter === 'page' && !isPresenting);
   const [isHeld, hold] = useState(false);
-  const runsOn = lesson === null && trace === null && model === null;
-  const nextCommand = (): PageCommand | undefined => {
-    if (cursor < stepCountOf(state)) return isAtQuestion ? undefined : { kind: 'move', by: 1 };
-    const action = runsOn && state.notice === null ? nextAutomaticAction(run) : undefined;
-    return action && { kind: 'take', action };
-  };
-  const awaitsRestart = runsOn && acceptorsDownAfter(run.actions).size > 0;
-  const isIdle = runsOn && state.notice === null && nextCommand() === undefined;
-  const idleReason = awaitsRestart
-    ? 'Waiting for a restart.'
-    : 'No ballot is left. Start over, or add ballots in the Lab.';
+  const runsOn = isPlayground(state);
+  const isAtEnd = cursor === stepCountOf(state);
+  const automaticStep = runsOn && isAtEnd ? nextAutomaticStep(currentRun(state)) : undefined;
+  const standstill = automaticStep?.kind === 'standstill' ? automaticStep : undefined;
+  const command = isAtQuestion || (isAtEnd && !runsOn) ? undefined : next?.command;
   useEffect(() => {
-    if (!isPlaying || isHeld) return undefined;
-    const command = nextCommand();
-    if (command === undefined) {
-      setPlaying(awaitsRestart);
+    if (isHeld) return undefined;
+    if (!isPlaying || command === undefined) {
+      if (starter !== null && !standstill?.awaitsRepair) setStarter(null);
       return undefined;
     }
     const delay = lesson !== null && cursor === 0 ? FIRST_LESSON_STEP_MS : STEP_MS;
     const timer = setTimeout(() => apply(command), delay);
     return () => clearTimeout(timer);
-  }, [isPlaying, isHeld, state]);
+  }, [starter, isPlaying, isHeld, state]);
   const toggleAutoplay = (): void => {
-    const command = isAtQuestion ? next?.command : nextCommand();
-    if (!isPlaying && command !== undefined) apply(command);
-    setPlaying(!isPlaying);
+    const first = isAtQuestion ? next?.command : command;
+    if (!isPlaying && first !== undefined) apply(first);
+    setStarter(isPlaying ? null : 'user');
   };
-  const dispatch = (command: PageCommand): void => {
-    apply(command);
-    if (command.kind === 'open')
-      setPlaying(playsOnOpening(command.lesson, command.cursor, command.isLink));
-    else if (command.kind !== 'take') setPlaying(false);
+  const dispatch = (sent: PageCommand): void => {
+    apply(sent);
+    if (sent.kind === 'open') setStarter(starterOnOpening(sent.lesson, sent.cursor, sent.link));
+    else if (sent.kind !== 'take' && sent.kind !== 'warn') setStarter(null);
   };
   return {
     isPlaying,
     runsOn,
-    idleReason: isIdle ? idleReason : undefined,
+    idleReason: standstill?.reason,
     toggleAutoplay,
     hold,
     dispatch,
+    pause: () => setStarter(null),
   };
 }

@@ -9,24 +9,39 @@ import { commandForKey, type KeyCommand } from './views/keys.js';
 import type { PageState } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
+/** The states to which Back returns, by the id in their history entry. A link lacks the branches. */
+const keptStates = new Map<unknown, PageState>();
+
 /**
  * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an
- * embedding page changes the hash.
+ * embedding page changes the hash. Returns a function that makes the current state the target of Back.
  */
 export function useUrlSync(
   state: PageState,
   flow: LessonFlow,
   isPresenting: boolean,
-  onNavigate: (hash: string) => void,
-): void {
+  onNavigate: (hash: string, keptState?: PageState) => void,
+): () => void {
   const stateLink = hashOfState(state, flow);
   const link = stateLink === null ? null : `${stateLink}${isPresenting ? '&present' : ''}`;
   useEffect(() => {
     if (link !== null && location.hash.slice(1) !== link)
       history.replaceState(null, '', `#${link}`);
   }, [link]);
+  useListener('popstate', ({ state: id }) => {
+    if (keptStates.has(id)) onNavigate(location.hash, keptStates.get(id));
+  });
   // Read the event's URL, because the page may already have overwritten `location.hash`.
-  useListener('hashchange', ({ newURL }) => onNavigate(new URL(newURL).hash));
+  useListener('hashchange', ({ newURL }) => {
+    if (!keptStates.has(history.state)) onNavigate(new URL(newURL).hash);
+  });
+  return () => {
+    // History entries outlive a reload, so an id names the page load too.
+    const id = `${performance.timeOrigin} ${keptStates.size}`;
+    keptStates.set(id, state);
+    history.replaceState(id, '', link === null ? location.href : `#${link}`);
+    history.pushState(null, '');
+  };
 }
 
 /** Registers one window listener that always calls the handler of the latest render. */
@@ -44,9 +59,23 @@ function useListener<K extends keyof WindowEventMap>(
   }, []);
 }
 
+/** Whoever presses one of these keys operates the controls by keyboard. */
+const FOCUS_KEYS = ['Tab', 'Enter', 'ArrowUp', 'ArrowDown'];
+
 export function useKeyCommands(handler: (command: KeyCommand, isKeyRepeat: boolean) => void): void {
+  // The browser's `:focus-visible` cannot tell this, because any key press turns it on.
+  const isFocusClicked = useRef(false);
+  useListener('pointerdown', () => (isFocusClicked.current = true));
+  useListener('keyup', ({ key }) => {
+    if (FOCUS_KEYS.includes(key)) isFocusClicked.current = false;
+  });
   useListener('keydown', (event) => {
-    const command = commandForKey(event, (event.target as Element).tagName);
+    const { tagName, type } = event.target as HTMLInputElement;
+    const command = commandForKey(
+      event,
+      type === 'range' ? 'RANGE' : tagName,
+      isFocusClicked.current,
+    );
     if (command === null) return;
     event.preventDefault();
     handler(command, event.repeat);

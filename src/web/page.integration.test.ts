@@ -590,7 +590,7 @@ describe('lesson flow', () => {
     const labels: string[] = [];
     for (
       let nextAction = lessonFlowOf(state).next;
-      nextAction !== null && labels.length < 400;
+      nextAction !== null && state.lesson !== null && labels.length < 400;
       nextAction = lessonFlowOf(state).next
     ) {
       const { isAtQuestion, hidesSpoilers } = lessonFlowOf(state);

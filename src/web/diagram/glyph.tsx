@@ -9,12 +9,14 @@ import { ballotLabel, valueColour, valueLabel } from './labels.js';
 
 const GLYPH_RADIUS = 11;
 
-/** Paths from the centre of a symbol: a clock, two sheets, a diamond and a triangle. */
+/** Paths from the centre of a symbol: a clock, two sheets, a diamond, a triangle and two wires. */
 const ICON_PATHS = {
   timer: 'm-8 0a8 8 0 1 0 16 0a8 8 0 1 0-16 0m8-5v5m0 0h4',
   copy: 'm-8-8h11v11h-11zm5 5h11v11h-11z',
   request: 'm0-9l9 9-9 9-9-9z',
   restart: 'm-6-8l14 8-14 8z',
+  cut: 'm-12 0h8m2-7l-4 14m12-14l-4 14m2-7h8',
+  mend: 'm-12 0h8m0-4h8v8h-8zm8 4h8',
 };
 
 /** Renders the diagram symbol for one step of a run, labelled with the step's ballot or value. */
@@ -92,6 +94,8 @@ export function Glyph({
     case 'copy':
     case 'request':
     case 'restart':
+    case 'cut':
+    case 'mend':
       return (
         <g class="glyph icon">
           <path d={`M${x} ${y}${ICON_PATHS[shape]}`} />

@@ -75,7 +75,7 @@ background: var(--paper); border-left: 1px solid var(--dim); box-shadow: 0 0 3re
 padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline: none; }
 .drawer > * { flex: none; }
 .drawer > .panel-head { position: sticky; top: 0; background: var(--paper); z-index: 2; padding: .8rem 0 .4rem; align-items: center; }
-.notice { position: fixed; z-index: 6; inset: auto 1rem 4rem; max-height: 50vh; overflow: auto; margin: 0; }
+.notice { position: sticky; z-index: 6; top: 0; flex: none; max-height: 30vh; overflow: auto; margin: 0; }
 
 /* Portrait phones stack the views. */
 @media (max-width: 47.99rem) {

@@ -30,9 +30,9 @@ export function MenuView({
     close();
     takeStep(action);
   };
-  // The page's shortcuts would change the step behind the open menu.
+  // Only a remote control's keys reach the page. The step that they take closes the menu.
   const onKeyDown = (event: KeyboardEvent): void => {
-    event.stopPropagation();
+    if (![' ', 'PageDown', 'PageUp'].includes(event.key)) event.stopPropagation();
     const item = menu.items.find(({ key }) => showsKeys && String(key) === event.key);
     if (item !== undefined) choose(item.action);
     else if (event.key === 'Escape') close();

@@ -1,20 +1,30 @@
 /** Lists what the student can do to a node or a request, and why other things are not possible. */
 
+import { describeBallotLimit } from '../run/automatic.js';
 import {
   type ActionChoice,
   availableChoices,
   formatFalseConjunct,
   needsUnsentMessage,
 } from '../run/choices.js';
+import { leaderOf, unusedBallots } from '../run/config.js';
+import { canLoseDisk } from '../run/disk-loss.js';
 import { reasonOf } from '../run/reasons.js';
 import {
   type Delivery,
+  type NodeChange,
   type RunAction,
   formatRequest,
+  formatRunAction,
   isSameRunAction,
 } from '../run/run-action.js';
-import { type Run, executeRun } from '../run/run.js';
-import { acceptorsDownAfter } from '../run/traffic.js';
+import { type Run, clusterAt, executeRun } from '../run/run.js';
+import {
+  acceptorsDownAfter,
+  cutNodesAfter,
+  leadersDownAfter,
+  obstaclesAfter,
+} from '../run/traffic.js';
 
 interface MenuItem {
   readonly label: string;
@@ -48,7 +58,9 @@ export function menuOfRequest(run: Run, cursor: number, delivery: Delivery): Men
     { label: 'Drop', action: { kind: 'lose', delivery } },
     { label: 'Duplicate', action: { kind: 'copy', delivery } },
   ];
-  if (choice === undefined) return { items: faults, notes: [{ text: `${acceptor} is down.` }] };
+  const obstacle = obstaclesAfter(run.config, run.actions.slice(0, cursor))(delivery);
+  if (choice === undefined)
+    return { items: faults, notes: [{ text: `${obstacle ?? `${acceptor} is down`}.` }] };
   return {
     items: [{ label: 'Deliver', action: delivery, key: choice.key }, ...faults],
     notes: choice.kind === 'refused' ? [noteOf(`${acceptor} will reject it`, choice)] : [],
@@ -91,15 +103,63 @@ function rankOf({ action, kind }: ActionChoice): number {
   return action.kind === 'prepare' ? 1 : 0;
 }
 
+function linkItem(run: Run, cursor: number, role: NodeChange['role'], node: number): MenuItem {
+  return cutNodesAfter(run.actions.slice(0, cursor))[`${role}s`].has(node)
+    ? { label: 'Mend its links', action: { kind: 'mend', role, node } }
+    : { label: 'Cut its links', action: { kind: 'cut', role, node } };
+}
+
+/** Adds a ballot beyond those that the cluster has so far, and the leader's faults. */
+function menuOfLeader(run: Run, cursor: number, node: number, { items, notes }: Menu): Menu {
+  const { config } = run;
+  const link = linkItem(run, cursor, 'leader', node);
+  if (leadersDownAfter(run.actions.slice(0, cursor)).has(node))
+    return {
+      items: [{ label: 'Restart', action: { kind: 'leaderUp', role: 'leader', node } }, link],
+      notes: [],
+    };
+  const ballot = unusedBallots(config, clusterAt(executeRun(run), cursor).prepares).find(
+    (unused) => leaderOf(config, unused) === node,
+  );
+  const added: RunAction[] =
+    ballot !== undefined && ballot > config.ballots ? [{ kind: 'prepare', ballot }] : [];
+  return {
+    items: [
+      ...items,
+      ...added.map((action) => ({ label: `Send ${formatRunAction(action)}`, action })),
+      { label: 'Crash', action: { kind: 'leaderDown', role: 'leader', node } },
+      link,
+    ],
+    notes:
+      ballot === undefined
+        ? [...notes, { text: `No higher ballot is left: ${describeBallotLimit(run)}.` }]
+        : notes,
+  };
+}
+
 /** `drawn` holds the requests that have menus of their own. */
 export function menuOfNode(run: Run, cursor: number, id: string, drawn: readonly Delivery[]): Menu {
-  const choices = availableChoices(run, cursor).find(({ actor }) => actor === id)!.choices;
+  const { config } = run;
+  const groups = availableChoices(run, cursor);
+  const lane = groups.findIndex(({ actor }) => actor === id);
+  const { choices } = groups[lane]!;
+  const items = choices
+    .filter(({ kind }) => kind !== 'blocked')
+    .filter(({ action }) => !drawn.some((delivery) => isSameRunAction(delivery, action)))
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .map((choice) => itemOf(run, cursor, choice));
+  if (lane < config.leaders)
+    return menuOfLeader(run, cursor, lane, { items, notes: explainBlocked(choices) });
+  const acceptor = lane - config.leaders;
+  const faults: MenuItem[] = [
+    ...(canLoseDisk(config)
+      ? [{ label: 'Restart without its disk', action: { kind: 'wipe', acceptor } } as const]
+      : []),
+    linkItem(run, cursor, 'acceptor', acceptor),
+  ];
+  const isRepeat = ({ action }: MenuItem): boolean => 'ballot' in action;
   return {
-    items: choices
-      .filter(({ kind }) => kind !== 'blocked')
-      .filter(({ action }) => !drawn.some((delivery) => isSameRunAction(delivery, action)))
-      .sort((a, b) => rankOf(a) - rankOf(b))
-      .map((choice) => itemOf(run, cursor, choice)),
-    notes: explainBlocked(choices),
+    items: [...items.filter((item) => !isRepeat(item)), ...faults, ...items.filter(isRepeat)],
+    notes: [],
   };
 }

@@ -188,12 +188,19 @@ describe('the Playground', () => {
 
   it('lists new actions before repeated ones, and says why others are blocked', () => {
     const waiting = nodeMenu('prepare1 prepare1~a1', 'p1');
-    expect(itemsOf(waiting)).toEqual(['Send prepare(3): prepare3', 'Resend prepare(1): prepare1']);
+    expect(itemsOf(waiting)).toEqual([
+      'Send prepare(3): prepare3',
+      'Resend prepare(1): prepare1',
+      'Crash: down~p1',
+      'Cut its links: cut~p1',
+    ]);
     expect(notesOf(waiting)).toEqual([
       expect.stringMatching(/^Cannot send accept\(1, x\) or accept\(1, y\): .* quorum/),
     ]);
     expect(itemsOf(nodeMenu('prepare1 prepare1~a1', 'a1'))).toEqual([
       'Crash: down~a1',
+      'Restart without its disk: wipe~a1',
+      'Cut its links: cut~a1',
       'Receive prepare(1): prepare1~a1',
     ]);
   });
@@ -201,7 +208,11 @@ describe('the Playground', () => {
   it('keeps a crashed acceptor down until it is restarted', () => {
     const steps = 'prepare1 down~a1 prepare1~a2 lose:prepare1~a1';
     expect(pictureOf(parseRun(steps)).acceptors[0]!.health).toBe('down');
-    expect(itemsOf(nodeMenu(steps, 'a1'))).toEqual(['Restart: crash~a1']);
+    expect(itemsOf(nodeMenu(steps, 'a1'))).toEqual([
+      'Restart: crash~a1',
+      'Restart without its disk: wipe~a1',
+      'Cut its links: cut~a1',
+    ]);
     expect(requestMenu('prepare1 down~a1').items.map(({ label }) => label)).toEqual([
       'Drop',
       'Duplicate',

@@ -25,6 +25,8 @@ export type GlyphShape =
   | 'timer'
   | 'request'
   | 'restart'
+  | 'cut'
+  | 'mend'
   | 'network'
   | 'other';
 

@@ -199,8 +199,7 @@ function describeStateLoss(
     ({ acceptors }) => acceptors[runAction.acceptor]!.state,
   );
   if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
-  if (runAction.kind === 'wipe')
-    return `restarts ${describeLostState(stateBefore, stateAfter, names) || 'without its disk, which was empty'}`;
+  if (runAction.kind === 'wipe') return 'restarts with an empty disk';
   return (
     describeLostState(stateBefore, stateAfter, names, { lost: 'drops', changed: 'now has' }) ?? ''
   );
@@ -278,8 +277,8 @@ const SHAPE_BY_ACTION: Readonly<Record<RunAction['kind'], GlyphShape>> = {
   wipe: 'restart',
   leaderDown: 'crash',
   leaderUp: 'restart',
-  cut: 'network',
-  mend: 'network',
+  cut: 'cut',
+  mend: 'mend',
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',

@@ -16,7 +16,10 @@ const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] =
   ['vote', 'An acceptor votes for the value shown.'],
   ['refusal', 'An acceptor rejects (refuses) a request with a nack.'],
   ['loss', 'The network loses a message.'],
-  ['crash', 'An acceptor crashes.'],
+  ['crash', 'A node crashes.'],
+  ['restart', 'A node restarts.'],
+  ['cut', "A node's links are cut."],
+  ['mend', "A node's links are mended."],
 ];
 
 const LegendGlyph = ({ shape }: { readonly shape: GlyphShape }) => (

@@ -241,6 +241,20 @@ export const describeCluster = ({
 export const leaderOf = ({ leaders, origin }: ClusterConfig, ballot: number): number =>
   origin?.ballotOwners[ballot - 1] ?? (ballot - 1) % leaders;
 
+/** Returns the highest ballot that a run can grow to. A trace fixes the ballots of its continuation. */
+export const ballotLimitOf = ({ origin, ballots, isRegister }: ClusterConfig): number =>
+  origin !== undefined ? ballots : (isRegister ? REGISTER_BALLOT_RANGE : CONFIG_LIMITS.ballots)[1];
+
+/** Returns the configuration itself if it already has the ballot. */
+export const withBallot = (config: ClusterConfig, ballot: number): ClusterConfig =>
+  ballot <= config.ballots ? config : normalizeConfig({ ...config, ballots: ballot });
+
+/** Lists the ballots above all that have begun, up to the limit. */
+export const unusedBallots = (config: ClusterConfig, begun: readonly number[]): number[] =>
+  Array.from({ length: ballotLimitOf(config) }, (_, index) => index + 1).filter((ballot) =>
+    begun.every((old) => old < ballot),
+  );
+
 export const leaderName = ({ origin }: ClusterConfig, leader: number): string =>
   origin?.leaders[leader] ?? `p${leader + 1}`;
 

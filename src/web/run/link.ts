@@ -11,7 +11,7 @@ import {
   normalizeConfig,
 } from './config.js';
 import { type RunAction, parseRunAction, serializeRunAction } from './run-action.js';
-import { type Run, clusterAt, executeRun, validPrefix } from './run.js';
+import { type Run, MAX_STEPS, clusterAt, executeRun, validPrefix } from './run.js';
 
 /** The run and the current step, as decoded from a shared URL. */
 export interface ParsedLink {
@@ -37,9 +37,6 @@ export function stateChecksum(cluster: Cluster): string {
     hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   return (hash >>> 0).toString(16).padStart(8, '0');
 }
-
-/** The maximum number of steps read from a link, because browsers truncate long URLs. */
-const MAX_LINK_STEPS = 400;
 
 export function writeLink({ config, actions }: Run, cursor: number, lesson?: number): string {
   const { acceptors, leaders, ballots, values, quorums, mutants, isRegister, slots } = config;
@@ -90,8 +87,7 @@ function parseSteps(text: string): {
   const actions: RunAction[] = [];
   for (const token of text === '' ? [] : text.split(',')) {
     const runAction = parseRunAction(token);
-    if (runAction === null || actions.length === MAX_LINK_STEPS)
-      return { actions, unparsed: token };
+    if (runAction === null || actions.length === MAX_STEPS) return { actions, unparsed: token };
     actions.push(runAction);
   }
   return { actions, unparsed: null };

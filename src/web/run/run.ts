@@ -13,7 +13,7 @@ import {
   take,
 } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
-import { type ClusterConfig, namesOfConfig, protocolOf } from './config.js';
+import { type ClusterConfig, namesOfConfig, protocolOf, withBallot } from './config.js';
 import { canLoseDisk, loseDisk } from './disk-loss.js';
 import { reasonOf } from './reasons.js';
 import {
@@ -29,6 +29,15 @@ export interface Run {
   readonly config: ClusterConfig;
   readonly actions: readonly RunAction[];
 }
+
+/** Browsers truncate long URLs, and a link holds the whole run. */
+export const MAX_STEPS = 400;
+
+/** Appends a step, and adds the ballot that it begins to the cluster if necessary. */
+export const withStep = ({ config, actions }: Run, action: RunAction): Run => ({
+  config: action.kind === 'prepare' ? withBallot(config, action.ballot) : config,
+  actions: [...actions, action],
+});
 
 export interface ExecutedStep {
   readonly action: RunAction;

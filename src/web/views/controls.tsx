@@ -49,7 +49,8 @@ export function Controls({
 }: ControlsProps) {
   // The previous sentence stays while a request travels, which leaves time to read it.
   const row = playback.rows[cursor - (isUnderway ? 2 : 1)];
-  const prompt = stepCount === 0 ? 'Click a leader, or press Play.' : 'Press Step or the → key.';
+  const prompt =
+    stepCount === 0 ? 'Click a leader, or press Step or Play.' : 'Press Step or the → key.';
   const sentence = row ? `${row.sentence}.` : isUnderway || isPlaying ? '' : prompt;
   const outcomes = nextAction?.hint === undefined ? (row?.announcements ?? row?.outcomes) : [];
   const lastClickTime = useRef(-Infinity);

@@ -5,14 +5,17 @@
 
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
+import { safetyPropertyNames } from '../../../model/properties/invariants.js';
+import { plural } from '../../base/base.js';
 import {
   CHALLENGE_MUTANT_IDS,
   runOfChallenge,
   shortestCounterexampleLength,
   stepsToDisagreement,
 } from '../lessons/challenge.js';
+import { violationsUpTo } from '../playback/playback.js';
+import { playbackOfRun } from '../playback/run-playback.js';
 import type { Run } from '../run/run.js';
-import { openRun } from './flow.js';
 import { type PageCommand, type PageState, currentRun } from './page-state.js';
 
 export function CustomRunPanel({
@@ -49,7 +52,10 @@ export function CustomRunPanel({
                 aria-label="Bug to add"
                 value={mutants[0] ?? ''}
                 onChange={({ currentTarget: { value } }) =>
-                  dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))
+                  dispatch({
+                    kind: 'configure',
+                    config: { ...run.config, mutants: value === '' ? [] : [value] },
+                  })
                 }
               >
                 <option value="">{mutants.length === 0 ? 'Add a bug' : 'No bug'}</option>
@@ -74,7 +80,7 @@ export function CustomRunPanel({
   );
 }
 
-/** A challenge replaces the cluster with one of single-decree Paxos. */
+/** The challenges' bugs are those of single-decree Paxos. */
 const offersBugs = ({ isRegister, slots }: Run['config']): boolean => !isRegister && !slots;
 
 const isChallenge = (id: string): boolean => CHALLENGE_MUTANT_IDS.some((known) => known === id);
@@ -82,6 +88,22 @@ const isChallenge = (id: string): boolean => CHALLENGE_MUTANT_IDS.some((known) =
 function shortMutantTitle(id: string): string {
   const mutant = mutantNamed(id) ?? LOG_MUTANTS.find((candidate) => candidate.id === id)!;
   return mutant.title.replace(/(:|, so ).*/, '');
+}
+
+function describeDiskLoss(run: Run, cursor: number): string {
+  const { rows, protocol } = playbackOfRun(run);
+  const loss = rows
+    .slice(0, cursor)
+    .find(({ fault }, index) => fault && run.actions[index]!.kind === 'wipe');
+  if (loss === undefined)
+    return 'The lost disk held nothing that a leader relies on. Try again after a vote.';
+  const isUnsafe = violationsUpTo(playbackOfRun(run), cursor).some(
+    ({ name }) => name === safetyPropertyNames(protocol).at(-1),
+  );
+  const [harm, question] = run.config.isRegister
+    ? ['An update is lost.', 'Can you now lose an update?']
+    : ['Two values are chosen.', 'Can you now get two values chosen?'];
+  return `${loss.fault!.text}, but Paxos relies on an acceptor to remember. ${isUnsafe ? harm : question}`;
 }
 
 function describeChallenge(run: Run, cursor: number): string {
@@ -93,21 +115,27 @@ function describeChallenge(run: Run, cursor: number): string {
         ? ''
         : ` Rules already violated: ${[...new Set(origin.violatedRules)].join(', ')}.`)
     );
-  const [stepCount, shortestLength] = [
-    stepsToDisagreement(run, cursor),
-    shortestCounterexampleLength(run.config),
-  ];
+  if (run.actions.slice(0, cursor).some(({ kind }) => kind === 'wipe'))
+    return describeDiskLoss(run, cursor);
+  // The shortest run is known only for the challenge's own number of ballots.
+  const { ballots } = isChallenge(mutants[0] ?? '')
+    ? runOfChallenge(mutants[0]!).config
+    : run.config;
+  const shortestLength =
+    ballots > run.config.ballots ? null : shortestCounterexampleLength({ ...run.config, ballots });
+  const kind = ballots === run.config.ballots ? 'run' : `run with ${plural(ballots, 'ballot')}`;
+  const stepCount = stepsToDisagreement(run, cursor);
   if (stepCount !== null && shortestLength !== null)
     return (
       `Two values are chosen after ${stepCount} steps. ` +
       (stepCount <= shortestLength
-        ? 'No run is shorter.'
-        : `The shortest run has ${shortestLength} steps. Can you find it?`)
+        ? `No ${kind} is shorter.`
+        : `The shortest ${kind} has ${shortestLength} steps. Can you find it?`)
     );
   if (shortestLength !== null)
     return (
       `This cluster has a bug: ${shortMutantTitle(mutants[0]!)}. Can you get two ` +
-      `values chosen? The shortest run has ${shortestLength} steps.`
+      `values chosen? The shortest ${kind} has ${shortestLength} steps.`
     );
   return (
     'Click a node or a message, or press Play and interfere. ' +

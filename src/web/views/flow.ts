@@ -8,6 +8,7 @@ import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
 import { type LessonRun, type AnswerOption, runOfLesson, runOfAnswer } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
+import { nextAutomaticStep } from '../run/automatic.js';
 import { type ClusterConfig, DEFAULT_CONFIG, enabledMutants, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';
 import { serializeRunAction } from '../run/run-action.js';
@@ -17,6 +18,7 @@ import {
   type PageState,
   stepCountOf,
   currentRun,
+  isPlayground,
   stateFromLink,
 } from './page-state.js';
 
@@ -144,12 +146,19 @@ function nextActionOf(
           : { kind: 'move', by: 1 },
       isPausePoint: isAtQuestion,
     };
-  if (lesson === null) return null;
+  if (lesson === null) return isPlayground(state) ? automaticStepOf(currentRun(state)) : null;
   if (lessonRun === null) return goBack('Back to the lesson', openLesson(lesson));
   if (triedAnswer !== null) return actionsAfterAnswer(lesson, lessonRun, triedAnswer)[0];
   return answerCell === null
     ? pauseBefore('Show answer', revealAnswer(lessonRun))
     : actionAfterQuestion(lesson, lessonRun);
+}
+
+function automaticStepOf(run: Run): NextAction | null {
+  const action = nextAutomaticStep(run);
+  return action.kind === 'standstill'
+    ? null
+    : { label: 'Step', command: { kind: 'take', action }, isPausePoint: false };
 }
 
 const pauseBefore = (label: string, command: PageCommand): NextAction => ({
@@ -263,6 +272,18 @@ export function stateFromHash(hash: string): PageState | null {
     problem: null,
   });
 }
+
+/** Returns the command that opens what a URL hash encodes, or null if it encodes nothing. */
+export function openLink(link: string): PageCommand | null {
+  const state = stateFromHash(link);
+  if (state === null) return null;
+  const { cursor, lesson, notice } = state;
+  return { kind: 'open', run: currentRun(state), cursor, lesson, notice, link };
+}
+
+/** True if the page holds steps that no lesson can bring back. */
+export const holdsOwnRun = (state: PageState, { lessonRun }: LessonFlow): boolean =>
+  lessonRun === null && state.branches.some(({ actions }) => actions.length > 0);
 
 /**
  * Returns the URL hash that encodes the current run and step. Returns null if the page shows a

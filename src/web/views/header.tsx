@@ -3,9 +3,16 @@
  * presentation mode and for the panel of advanced tools (the Lab drawer).
  */
 
+import { useRef } from 'preact/hooks';
 import { LESSONS } from '../lessons/lessons.js';
-import { openLesson, openRun } from './flow.js';
-import type { PageCommand, PageState } from './page-state.js';
+import { openLesson } from './flow.js';
+import {
+  type PageCommand,
+  type PageState,
+  INITIAL_PAGE_STATE,
+  currentRun,
+  isPlayground,
+} from './page-state.js';
 
 interface HeaderProps {
   readonly state: PageState;
@@ -15,22 +22,23 @@ interface HeaderProps {
   readonly setLabOpen: (isLabOpen: boolean) => void;
 }
 
-export function Header({
-  state: { lesson, trace, model },
-  dispatch,
-  startPresenting,
-  isLabOpen,
-  setLabOpen,
-}: HeaderProps) {
+export function Header({ state, dispatch, startPresenting, isLabOpen, setLabOpen }: HeaderProps) {
+  const { lesson, trace, model } = state;
+  // The Playground opens as the user left it. The continuation of a trace is not part of it.
+  const playground = useRef(INITIAL_PAGE_STATE);
+  if (isPlayground(state) && currentRun(state).config.origin === undefined)
+    playground.current = state;
   return (
     <header>
       <strong class="brand wide">Paxos, step by step</strong>
       <LessonPicker
         lessonNumber={lesson}
-        isCustomRun={lesson === null && trace === null && model === null}
+        isCustomRun={isPlayground(state)}
         fileTitle={`Your ${model?.runs[0]?.source ?? 'trace'}`}
         onSelectLesson={(lessonNumber) => dispatch(openLesson(lessonNumber))}
-        onSelectCustomRun={() => dispatch(openRun())}
+        onSelectCustomRun={() =>
+          playground.current !== state && dispatch({ kind: 'restore', state: playground.current })
+        }
       />
       <div class="head-buttons">
         <button type="button" class="wide" onClick={startPresenting}>

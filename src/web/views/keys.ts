@@ -48,7 +48,11 @@ export const KEY_BINDINGS: readonly {
     description: 'Blank or restore the screen (sent by presentation remotes)',
     command: 'blank',
   },
-  { key: ' ', description: 'Go forward, unless a button has the focus', command: 'forward' },
+  {
+    key: ' ',
+    description: 'Go forward, or press the button that Tab has reached',
+    command: 'forward',
+  },
   { key: 'Escape', description: 'Close the Lab or end presentation mode', command: 'leave' },
   { key: 'l', description: 'Open or close the Lab (settings, search and export)', command: 'lab' },
   { key: 'Home', description: 'Go to the start', command: 'first' },
@@ -60,26 +64,27 @@ export const KEY_BINDINGS: readonly {
 ];
 
 /**
- * The tag names of the form fields in which key presses are not page shortcuts. As an exception,
- * arrow keys in a `<select>` remain shortcuts, because they would otherwise change the lesson that
- * the user just picked.
+ * A form field keeps its keys, except for those of a remote control. In a list or a slider, they
+ * would change the lesson, bug or step that the user just picked.
  */
-const FORM_FIELD_TAGS = ['INPUT', 'TEXTAREA', 'SELECT'];
-const isHandledByField = (key: string, focusedTag: string): boolean =>
-  FORM_FIELD_TAGS.includes(focusedTag) && !(focusedTag === 'SELECT' && key.startsWith('Arrow'));
+function isHandledByField(key: string, focusedTag: string): boolean {
+  if (focusedTag === 'SELECT') return !/^(Arrow|Page| $)/.test(key);
+  if (focusedTag === 'RANGE') return !/^(ArrowLeft|ArrowRight|Page| $)/.test(key);
+  return focusedTag === 'INPUT' || focusedTag === 'TEXTAREA';
+}
 
 /**
  * Returns the command for a key press, or null if the key has a modifier, belongs to a form field
- * or is unassigned. `focusedTag` is the tag name of the focused element.
+ * or is unassigned. `focusedTag` is the tag name of the focused element, or `RANGE` for a slider.
  */
 export function commandForKey(
   { key, ctrlKey, altKey, metaKey }: KeyPress,
   focusedTag: string,
+  isFocusClicked = false,
 ): KeyCommand | null {
   if (ctrlKey || altKey || metaKey || isHandledByField(key, focusedTag.toUpperCase())) return null;
-  // The space key clicks a focused button or scrolls a focused region, so it acts as a shortcut
-  // only when the document body has the focus.
-  if (key === ' ' && focusedTag.toUpperCase() !== 'BODY') return null;
+  // Space presses a button, or scrolls a region, that the user has reached by keyboard.
+  if (key === ' ' && focusedTag.toUpperCase() !== 'BODY' && !isFocusClicked) return null;
   if (/^[1-9]$/.test(key)) return { digit: Number(key) };
   return KEY_BINDINGS.find((binding) => binding.key === key)?.command ?? null;
 }

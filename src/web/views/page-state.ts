@@ -15,7 +15,14 @@ import {
 import type { ParsedLink } from '../run/link.js';
 import type { TraceOrigin } from '../run/origin.js';
 import { type RunAction, isSameRunAction } from '../run/run-action.js';
-import { type Run, executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
+import {
+  type Run,
+  MAX_STEPS,
+  executeRun,
+  validPrefix,
+  withStep,
+  withoutUnsupportedSteps,
+} from '../run/run.js';
 import { nextViolationStep } from '../run/verdicts.js';
 import type { GeneralRuns } from './general-run.js';
 
@@ -71,7 +78,8 @@ export type PageCommand =
       readonly notice: string | null;
       readonly answerCell?: AnswerCell;
       readonly pickedAnswer?: AnswerOption;
-      readonly isLink?: boolean;
+      /** The URL hash, if the run comes from one. */
+      readonly link?: string;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
   | { readonly kind: 'loadModel'; readonly model: GeneralRuns }
@@ -83,10 +91,10 @@ export type PageCommand =
   | { readonly kind: 'goBack' }
   | { readonly kind: 'warn'; readonly notice: string | null }
   | { readonly kind: 'reveal'; readonly answerCell: AnswerCell }
+  | { readonly kind: 'restore'; readonly state: PageState }
   | { readonly kind: 'clear' };
 
 const MAX_BRANCHES = 20;
-const MAX_STEPS = 400;
 
 export const INITIAL_PAGE_STATE: PageState = {
   branches: [{ config: DEFAULT_CONFIG, actions: [] }],
@@ -103,6 +111,10 @@ export const INITIAL_PAGE_STATE: PageState = {
 };
 
 export const currentRun = ({ branches, branch }: PageState): Run => branches[branch]!;
+
+/** True if the page shows a run of the model outside any lesson. */
+export const isPlayground = ({ lesson, trace, model }: PageState): boolean =>
+  lesson === null && trace === null && model === null;
 
 export const stateFromLink = ({
   run,
@@ -128,6 +140,17 @@ export function reducePageState(state: PageState, command: PageCommand): PageSta
   return nextState.furthestStep === furthestStep ? nextState : { ...nextState, furthestStep };
 }
 
+/** Lists the commands after which the current run or its branches may be gone. */
+export const REPLACING_COMMANDS: readonly PageCommand['kind'][] = [
+  'open',
+  'configure',
+  'clear',
+  'load',
+  'loadModel',
+  'goBack',
+  'restore',
+];
+
 function applyCommand(state: PageState, command: PageCommand): PageState {
   const run = currentRun(state);
   switch (command.kind) {
@@ -136,7 +159,7 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
     case 'move':
       return { ...state, cursor: clampCursor(state.cursor + command.by, state) };
     case 'take':
-      return takeStep(state, command.action);
+      return state.trace === null ? takeStep({ ...state, notice: null }, command.action) : state;
     case 'branch':
       return switchBranch(state, command.by);
     case 'nextBreak':
@@ -175,6 +198,8 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
       return { ...state, notice: command.notice };
     case 'reveal':
       return { ...state, answerCell: command.answerCell };
+    case 'restore':
+      return command.state;
     case 'clear':
       return {
         ...INITIAL_PAGE_STATE,
@@ -259,13 +284,12 @@ const commonPrefixLength = (a: Run, b: Run): number => {
  * page switches to that run. Otherwise the step extends the current run or starts a new branch.
  */
 function takeStep(state: PageState, runAction: RunAction): PageState {
-  if (state.trace !== null) return state;
   const { branches, branch, cursor } = state;
   const run = currentRun(state);
-  const actions = [...run.actions.slice(0, cursor), runAction];
+  const extendedRun = withStep({ ...run, actions: run.actions.slice(0, cursor) }, runAction);
+  const { actions } = extendedRun;
   if (actions.length > MAX_STEPS)
     return { ...state, notice: `A run on this page can have at most ${MAX_STEPS} steps.` };
-  const extendedRun = { ...run, actions };
   const searchOrder = [branch, ...branches.keys()];
   const matchingBranch = searchOrder.find(
     (index) => commonPrefixLength(extendedRun, branches[index]!) === actions.length,
