@@ -32,7 +32,8 @@ interface PictureViewProps {
   readonly table?: BallotTable;
   /** True if changes are animated. */
   readonly isMoving: boolean;
-  readonly control: PictureControl;
+  /** Absent for a trace, in which the user can take no step. */
+  readonly control?: PictureControl;
 }
 
 const MIN_TARGET_PX = 24.5;
@@ -112,17 +113,16 @@ function messageClass(envelope: Envelope, { nodes, spots }: Layout): string {
 
 export function PictureView({ picture, table, isMoving, control }: PictureViewProps) {
   const { clients, leaders, acceptors } = picture;
-  const { run, cursor } = control;
   const element = useRef<HTMLDivElement>(null);
   const field = useField(element);
   const keyEntries = keyOf(picture, table);
   const layout = layOut(picture, field, keyEntries);
   const envelopes = picture.envelopes.filter((envelope) => layout.spots.has(envelope));
   const [selectedId, select] = useState<string | null>(null);
-  useLayoutEffect(() => select(null), [run, cursor]);
+  useLayoutEffect(() => select(null), [control?.run, control?.cursor]);
   useEffect(() => {
-    control.hold(selectedId !== null);
-    return () => control.hold(false);
+    control?.hold(selectedId !== null);
+    return () => control?.hold(false);
   }, [selectedId]);
   const requests = envelopes.filter(({ delivery, status }) => delivery && status === 'in flight');
   const request = requests.find(({ id }) => id === selectedId);
@@ -134,7 +134,8 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
     select(null);
   };
   const opener = (id: string) => ({
-    'aria-expanded': selectedId === id,
+    disabled: control === undefined,
+    'aria-expanded': control && selectedId === id,
     onClick: (event: MouseEvent) => {
       event.stopPropagation();
       select(selectedId === id ? null : id);
@@ -157,7 +158,7 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
       {children}
     </button>
   );
-  const renderMenu = (at: Box) => {
+  const renderMenu = (at: Box, { run, cursor, explains, showsKeys, takeStep }: PictureControl) => {
     const drawn = requests.map(({ delivery }) => delivery!);
     const menu = request
       ? menuOfRequest(run, cursor, request.delivery!)
@@ -166,11 +167,11 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
       <MenuView
         key={selectedId}
         title={request ? `${request.text} to ${request.to}` : selectedId!}
-        menu={control.explains ? menu : { ...menu, notes: [] }}
+        menu={explains ? menu : { ...menu, notes: [] }}
         anchor={at}
         field={field}
-        showsKeys={control.showsKeys}
-        takeStep={control.takeStep}
+        showsKeys={showsKeys}
+        takeStep={takeStep}
         close={close}
       />
     );
@@ -235,7 +236,7 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
           <Message {...envelope} isDot={layout.spots.get(envelope)!.isDot} />
         </button>
       ))}
-      {anchor && renderMenu(anchor)}
+      {anchor && control && renderMenu(anchor, control)}
     </div>
   );
 }

@@ -6,6 +6,7 @@ import { type Vote, NO_BALLOT } from '../../../model/types.js';
 import type { SceneNode } from '../cluster/scene.js';
 import type { Playback } from '../playback/playback.js';
 import { leaderName, leaderOf, shortValueName } from '../run/config.js';
+import { nodeNameOf } from '../run/origin.js';
 import type { Delivery } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { acceptorsDownAfter, cutNodesAfter, leadersDownAfter } from '../run/traffic.js';
@@ -86,8 +87,10 @@ interface StoredState {
 const MAX_NAME_LENGTH = 12;
 
 function nameOf({ lanes }: Playback, lane: number): string {
-  const peers = lanes.filter(({ role }) => role === lanes[lane]!.role).map(({ id }) => id);
-  return drawnName(lanes[lane]!.id, peers, MAX_NAME_LENGTH);
+  const peers = lanes
+    .filter(({ role }) => role === lanes[lane]!.role)
+    .map(({ id }) => nodeNameOf(id));
+  return drawnName(nodeNameOf(lanes[lane]!.id), peers, MAX_NAME_LENGTH);
 }
 
 const isFaultyAt = ({ rows }: Playback, lane: number, step: number): boolean =>

@@ -47,6 +47,7 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> 
 const STORED_ENTRY = { shape: 'other', reply: undefined, value: null } as const;
 
 export interface TracePlayback extends Playback {
+  readonly compiledTrace: CompiledTrace;
   /** Labels values, so that a run which continues from the trace can use the same labels. */
   readonly labelValue: ValueLabeler;
   /** Returns the number of steps up to and including a line of the trace. */
@@ -117,6 +118,7 @@ export function playbackOfTrace(
   };
   return {
     ...basePlayback,
+    compiledTrace,
     labelValue,
     cursorAfterLine: (line) => indexOfLine(trace, line + 1),
     clusterAt: (cursor) => replay.clusterAt(cursor),

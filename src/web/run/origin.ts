@@ -61,6 +61,15 @@ export const namesFromOrigin = ({ displayNames }: TraceOrigin): Names => ({
  */
 const REQUIRED_EVENT_KINDS: readonly TraceEvent['kind'][] = ['promise', 'accept', 'accepted'];
 
+export const logsRequiredEvents = (trace: CompiledTrace): boolean =>
+  REQUIRED_EVENT_KINDS.every((kind) => trace.isComplete(kind));
+
+/** The picture draws a node that both leads and accepts twice, and each figure needs its own name. */
+export const leaderIdOf = (node: string, acceptors: readonly string[]): string =>
+  acceptors.includes(node) ? `${node} (leader)` : node;
+
+export const nodeNameOf = (figureId: string): string => figureId.replace(/ \(leader\)$/, '');
+
 /**
  * Returns a warning message if the trace may omit events that are needed to continue it as a model
  * run. Returns null if the trace logs all such events.
@@ -125,7 +134,7 @@ function leadersOf(
   const allLeaders = [...new Set([...owners.flatMap((owner) => owner ?? []), ...declaredLeaders])];
   const leaders = allLeaders.length === 0 ? ['leader'] : allLeaders;
   return {
-    leaders,
+    leaders: leaders.map((leader) => leaderIdOf(leader, symbols.acceptors)),
     ballotOwners: owners.map((owner, index) =>
       owner === undefined ? index % leaders.length : leaders.indexOf(owner),
     ),
@@ -162,7 +171,7 @@ export function impactRunOf(
  * Lists the display names of all acceptors, ballots and values. Lists are needed because the
  * functions that generate the names cannot be sent to a web worker.
  */
-function listDisplayNames(
+export function listDisplayNames(
   bounds: SearchBounds,
   names: Names,
   labelValue: ValueLabeler,

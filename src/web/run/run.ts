@@ -63,6 +63,15 @@ export interface Execution {
 
 const executionCache = new WeakMap<Run, Execution>();
 
+/** Returns a run whose steps a trace has recorded, so that the model need not allow them. */
+export function recordedRun(config: ClusterConfig, steps: readonly ExecutedStep[]): Run {
+  const run = { config, actions: steps.map(({ action }) => action) };
+  const [protocol, names] = [protocolOf(config), namesOfConfig(config)];
+  const { start } = config.origin!;
+  executionCache.set(run, { protocol, names, start, steps, invalidStep: null });
+  return run;
+}
+
 /** Executes a run from its initial state. The result is cached by the run object. */
 export function executeRun(run: Run): Execution {
   const cachedExecution = executionCache.get(run);

@@ -10,9 +10,11 @@ import { describeVerdict } from '../../report/check/check-report.js';
 import { traceOfFinding } from '../../report/check/event-lookup.js';
 import { findObservedFailure } from '../../report/check/safety-failure.js';
 import { findCause } from '../../report/check/summary.js';
-import { ClusterView } from '../cluster/cluster-view.js';
+import { ClusterView, NodeCard } from '../cluster/cluster-view.js';
 import { paxosSceneAt } from '../cluster/paxos-scene.js';
 import { Timeline } from '../diagram/timeline.js';
+import { momentOf, usePhase } from '../picture/moment.js';
+import { PictureView } from '../picture/picture-view.js';
 import { buildBallotTable } from '../playback/ballot-table.js';
 import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
@@ -21,10 +23,17 @@ import { impactRunOf } from '../run/origin.js';
 import { type StepControls, Controls } from './controls.js';
 import { Drawer } from './drawer.js';
 import type { NextAction } from './flow.js';
+import { InvariantList } from './invariant-list.js';
 import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
 import { ShareView } from './share.js';
 import { BallotTableView } from './table.js';
+import {
+  type PicturedTrace,
+  picturedTraceOf,
+  traceInvariantsAt,
+  tracePictureAt,
+} from './trace-picture.js';
 import { VerdictBox } from './verdict.js';
 
 interface TracePageProps {
@@ -185,7 +194,50 @@ function TraceSteps({
   nextAction,
   dispatch,
 }: TraceStepsProps) {
-  const [showsTimeline, setShowsTimeline] = useState(true);
+  const pictured = useMemo(() => picturedTraceOf(trace), [trace]);
+  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
+  const view = { playback, cursor, goToStep };
+  const buttons = (
+    <ContinueButtons
+      key={cursor}
+      trace={trace}
+      playback={playback}
+      cursor={cursor}
+      dispatch={dispatch}
+    />
+  );
+  const controls = (
+    <Controls
+      {...view}
+      stepCount={playback.rows.length}
+      nextAction={nextAction}
+      stepControls={stepControls}
+    />
+  );
+  return pictured === null ? (
+    <>
+      <TraceScene {...view}>{buttons}</TraceScene>
+      {controls}
+    </>
+  ) : (
+    <div class="play">
+      <TraceBoard {...view} playback={pictured.playback} pictured={pictured}>
+        {buttons}
+      </TraceBoard>
+      {controls}
+    </div>
+  );
+}
+
+interface TraceViewProps {
+  readonly playback: TracePlayback;
+  readonly cursor: number;
+  readonly goToStep: (step: number) => void;
+  /** The buttons that concern the current line. */
+  readonly children: ComponentChildren;
+}
+
+function tableAndFocusAt(playback: TracePlayback, cursor: number) {
   const stepDetails = stepDetailsAt(playback, cursor);
   const states =
     cursor === 0
@@ -194,53 +246,101 @@ function TraceSteps({
   const table = buildBallotTable(playback.protocol, states);
   const focus =
     stepDetails === null ? NO_FOCUS : tableFocusOf(playback.protocol, stepDetails, playback.names);
-  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
+  return { table, focus };
+}
+
+const TimelineToggle = ({
+  isOn,
+  set,
+}: {
+  readonly isOn: boolean;
+  readonly set: (isOn: boolean) => void;
+}) => (
+  <div class="views">
+    <button type="button" aria-pressed={isOn} onClick={() => set(!isOn)}>
+      Timeline
+    </button>
+  </div>
+);
+
+/** Shows a trace that the model can follow in the lessons' picture, beside the invariants. */
+function TraceBoard({
+  pictured,
+  playback,
+  cursor,
+  goToStep,
+  children,
+}: TraceViewProps & { readonly pictured: PicturedTrace }) {
+  const [showsTimeline, setShowsTimeline] = useState(false);
+  const { run, stepCounts } = pictured;
+  const isStep = stepCounts[cursor] !== stepCounts[cursor - 1];
+  const [phase, isMoving] = usePhase(
+    cursor,
+    isStep ? run.actions[stepCounts[cursor]! - 1] : undefined,
+  );
+  const { acceptorStep } = momentOf(cursor, phase);
+  const picture = tracePictureAt(pictured, cursor, phase);
+  const { table, focus } = tableAndFocusAt(playback, acceptorStep);
   return (
     <>
-      <div class="scene">
-        <section class="figure" aria-label="The run">
-          <div class="views">
-            <button
-              type="button"
-              aria-pressed={showsTimeline}
-              onClick={() => setShowsTimeline(!showsTimeline)}
-            >
-              Timeline
-            </button>
-          </div>
+      <div class="side">
+        <InvariantList
+          invariants={traceInvariantsAt(pictured, acceptorStep)}
+          subject={undefined}
+          playback={playback}
+          cursor={acceptorStep}
+          goToStep={goToStep}
+        />
+        {children}
+      </div>
+      <section class={`board with-${showsTimeline ? 'timeline' : 'picture'}`} aria-label="The run">
+        <TimelineToggle isOn={showsTimeline} set={setShowsTimeline} />
+        <div class="picture">
           {showsTimeline ? (
             <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
           ) : (
-            <ClusterView scene={paxosSceneAt(playback, cursor)} />
+            <PictureView picture={picture} table={table} isMoving={isMoving} />
           )}
-        </section>
-        <div class="beside">
           <BallotTableView table={table} focus={focus} playback={playback} />
-          <VerdictBox
-            table={table}
-            playback={playback}
-            cursor={cursor}
-            goToStep={goToStep}
-            note={focus.note}
-          />
-          <ContinueButtons
-            key={cursor}
-            trace={trace}
-            playback={playback}
-            cursor={cursor}
-            dispatch={dispatch}
-          />
+          {!showsTimeline && picture.learners.length > 0 && (
+            <div class="learners">
+              {picture.learners.map((node) => (
+                <NodeCard key={node.id} node={node} />
+              ))}
+            </div>
+          )}
         </div>
-      </div>
-      <Controls
-        playback={playback}
-        stepCount={playback.rows.length}
-        cursor={cursor}
-        nextAction={nextAction}
-        stepControls={stepControls}
-        goToStep={goToStep}
-      />
+      </section>
     </>
+  );
+}
+
+/** Shows any other trace as a timeline or as cards, beside its ballot table. */
+function TraceScene({ playback, cursor, goToStep, children }: TraceViewProps) {
+  const [showsTimeline, setShowsTimeline] = useState(true);
+  const { table, focus } = tableAndFocusAt(playback, cursor);
+  return (
+    <div class="scene">
+      <section class="figure" aria-label="The run">
+        <TimelineToggle isOn={showsTimeline} set={setShowsTimeline} />
+        {showsTimeline ? (
+          <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
+        ) : (
+          <ClusterView scene={paxosSceneAt(playback, cursor)} />
+        )}
+      </section>
+      <div class="beside">
+        <BallotTableView table={table} focus={focus} playback={playback} />
+        <VerdictBox
+          table={table}
+          playback={playback}
+          cursor={cursor}
+          goToStep={goToStep}
+          note={focus.note}
+        />
+        {children}
+      </div>
+    </div>
   );
 }
 
