@@ -26,7 +26,7 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
 /* A projector has no room for the title beside an answer, whose question takes its place. */
 .present .task:has(.feedback, .told-answer) h1 { position: absolute; clip-path: inset(50%); }
 .present .side:has(.feedback, .told-answer) { gap: .3rem; padding-top: 0; font-size: .8125rem; }
-.present .source, .present .checks li:not(.latest) .detail { display: none; }
+.present .source, :is(.present, .side:has(.feedback, .told-answer)) li:not(.latest) .detail { display: none; }
 .task:has(.feedback, .told-answer) .question { font-size: .9375em; }
 .words .told-answer { margin-top: .5em; }
 .task h1 { font-size: 1.5em; line-height: 1.2; }

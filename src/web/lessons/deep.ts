@@ -149,6 +149,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         ],
         answerCell: { step: 11, acceptor: 1, ballot: 1 },
         concealsAnswerCell: true,
+        concealsPromise: true,
       },
     ],
   },

@@ -62,10 +62,12 @@ export interface LessonRun {
   readonly answerOptions: readonly AnswerOption[];
   readonly answerCell: AnswerCell;
   /**
-   * Set if the ballot table would give away the answer. The table then conceals the answer cell and
-   * its acceptor's promise until the user moves past the question.
+   * Set if the ballot table would give away the answer. The table then conceals the answer cell
+   * until the user moves past the question.
    */
   readonly concealsAnswerCell?: true;
+  /** Set if the promise of that cell's acceptor would give away the answer too. */
+  readonly concealsPromise?: true;
   /**
    * An introduction that replaces the lesson's default introduction for this run. The `question`
    * and `answer` fields override the lesson's defaults in the same way.

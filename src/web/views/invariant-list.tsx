@@ -23,7 +23,7 @@ export function InvariantList({
   goToStep,
 }: InvariantListProps) {
   const harm = playback.rows.slice(0, cursor).find((row) => row.harm !== undefined)?.harm;
-  // A phone pins the latest failure in view, and a projector has room only for its details.
+  // A phone pins the latest failure in view, and beside an answer only its details fit.
   const latestStep = Math.max(...invariants.flatMap(({ failure }) => failure?.step ?? []));
   const latest = invariants.filter(({ failure }) => failure?.step === latestStep).at(-1)?.name;
   return (

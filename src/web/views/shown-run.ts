@@ -65,9 +65,8 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
     lessonRun && lesson!.runs.slice(0, lesson!.runs.indexOf(lessonRun) + (isConcealed ? 0 : 1));
   const subject = lessonRun?.proofLink?.invariant ?? lesson?.invariant;
   const concealedCell =
-    isConcealed && lessonRun!.concealsAnswerCell && cursor >= lessonRun!.questionStep - 1
-      ? lessonRun!.answerCell
-      : undefined;
+    isConcealed && lessonRun!.concealsAnswerCell ? lessonRun!.answerCell : undefined;
+  const concealsPromise = lessonRun?.concealsPromise && cursor >= lessonRun.questionStep - 1;
   // What a trace broke before the run began is not evaluated again, so it must not show as holding.
   const freeScope = config.origin?.violatedRules?.length ? { subject: 'Agreement' } : 'all';
   return {
@@ -75,7 +74,7 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
     playback: concealsChoices ? withoutChoices(seen) : seen,
     participants: { playback: whole, config, requests, lastConcealedStep, concealsChoices },
     hidesIdleLeaders: lessonRun !== null,
-    concealedAcceptor: concealedCell?.acceptor,
+    concealedAcceptor: concealsPromise ? concealedCell?.acceptor : undefined,
     namedRequest: isAtQuestion ? namedRequestOf(lessonRun!) : undefined,
     concealsProgress: isAtQuestion,
     isConcealed,
@@ -111,9 +110,14 @@ export function tableAt(shown: ShownRun, step: number): BallotTable {
   const { playback, concealedCell, participants } = shown;
   const states = Array.from({ length: step + 1 }, (_, index) => playback.clusterAt(index));
   const whole = withTrimmedCells(buildBallotTable(playback.protocol, states), shown, step);
-  const table = participants.concealsChoices
-    ? { ...whole, rows: whole.rows.map((row) => ({ ...row, chosen: [] })) }
-    : whole;
+  // The outlooks assume acceptors that vote whenever they may.
+  const isStuck = participants.playback.initialViolations.includes('FreshBallotDecides');
+  const rows = whole.rows.map((row) => ({
+    ...row,
+    chosen: participants.concealsChoices ? [] : row.chosen,
+    valueOutlooks: isStuck ? [] : row.valueOutlooks,
+  }));
+  const table = { ...whole, rows };
   return concealedCell ? concealCell(table, concealedCell) : table;
 }
 

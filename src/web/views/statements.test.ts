@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../model/slots.js';
 import type { Vote } from '../../../model/types.js';
 import { invariantsAt } from '../lessons/invariants.js';
-import { runAfterFix, runOfLesson } from '../lessons/lesson.js';
+import { namedRequestOf, runAfterFix, runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import { momentOf } from '../picture/moment.js';
 import { pictureAt } from '../picture/picture.js';
@@ -95,6 +95,7 @@ describe.each(QUESTIONS)('lesson $lesson, $label', ({ lesson, lessonRun }) => {
       statesChoice,
     ]);
     const logs = picture.learners.flatMap(({ facts }) => facts.map(({ text }) => text));
+    expect(shown.concealsProgress).toBe(true);
     expect(/x\d/.test(logs.join()) && !statesChoice).toBe(false);
   });
 
@@ -103,6 +104,22 @@ describe.each(QUESTIONS)('lesson $lesson, $label', ({ lesson, lessonRun }) => {
     expect([...leaders, ...acceptors, ...clients, ...learners].map(({ id }) => id)).toEqual(
       expect.arrayContaining(introduction.match(/\b[acpr]\d\b/g) ?? []),
     );
+  });
+
+  it.runIf(/(accept|prepare)\(/.test(question))(
+    'labels the message that its question names',
+    () => {
+      const { envelopes } = screenOf(asked).picture;
+      const labelled = envelopes.filter(({ isCurrent, isNamed }) => isCurrent || isNamed);
+      expect(labelled.map(({ text }) => text)).toContain(
+        /(accept|prepare)\(.*?\)/.exec(question)![0],
+      );
+    },
+  );
+
+  it.runIf(lessonRun.namedRequest)('does not show that its named request comes too late', () => {
+    const { acceptor, ballot } = namedRequestOf(lessonRun)!;
+    expect(screenOf(asked).table.rows[ballot - 1]!.cells[acceptor]!.kind).not.toBe('never');
   });
 
   it.runIf(isFaulty)('has a repaired run', () => {
@@ -212,6 +229,7 @@ it('shows a slot as trimmed until its acceptor votes in it again', () => {
 it.each([
   ['lesson=2&at=7', ['x is chosen', 'y can be chosen too']],
   ['lesson=8&at=17', ['nothing may be chosen', 'y is chosen', 'x is chosen']],
+  ['lesson=12&at=13', ['', '']],
   ['lesson=14&at=13', ['v1 is chosen, but lost', 'v2 from v0 is chosen']],
   [
     'cluster=3,2,2,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x',
