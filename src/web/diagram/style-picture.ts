@@ -14,6 +14,7 @@ export const PICTURE_STYLE = `
 .wires .busy { stroke: var(--value, var(--ink)); stroke-width: 2.5; }
 .wires .cut { stroke-dasharray: 2 7; }
 .row-label { left: 0; translate: 0 -50%; color: var(--dim); }
+@media (max-width: 47.99rem) { .row-label { scale: .85; transform-origin: left; } }
 .compact .word { display: none; }
 .field > button, .client { translate: -50% -50%; }
 .field > button, .field > button:hover:not(:disabled) { padding: 0; border: 0; min-height: 0; background: none; color: inherit; }

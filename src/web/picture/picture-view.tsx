@@ -37,7 +37,7 @@ interface PictureViewProps {
 }
 
 const MIN_TARGET_PX = 24.5;
-const ROW_LABEL_WIDTH = 6;
+const ROW_LABEL_WIDTH = 5;
 
 function useField(element: RefObject<HTMLElement | null>): Field {
   const [field, setField] = useState<Field>({ width: 50, height: 24, target: 1.6 });
