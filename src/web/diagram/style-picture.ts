@@ -25,7 +25,7 @@ border: .18em solid var(--value, var(--ink)); border-radius: inherit; background
 .field > :hover > .body, .field > [aria-expanded=true] > .body { box-shadow: 0 0 0 .25em var(--line); }
 .field > .faulty > .body { box-shadow: 0 0 0 .2em var(--paper), 0 0 0 .42em var(--bad); }
 .body .name { font-size: calc(var(--disc) * .33); }
-.leader .name.long { max-width: 100%; font-size: max(.7em, var(--disc) * .18); line-height: 1.1; white-space: normal; overflow-wrap: anywhere; }
+.leader .name.long { max-width: 100%; overflow: hidden; font-size: max(.7em, var(--disc) * .19); }
 .leader .body { background: color-mix(in srgb, var(--value, var(--paper)) 12%, var(--paper)); }
 .acceptor .name { position: absolute; top: calc(100% + .35em); font-size: 1.05em; }
 .acceptor .name.long { max-width: var(--column); overflow: hidden; text-overflow: ellipsis; font-size: .85em; }

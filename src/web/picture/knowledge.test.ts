@@ -227,7 +227,7 @@ describe("a trace's long names", () => {
   it.each([
     [
       ['acceptor-1', 'acceptor-2'],
-      ['…or-1', '…or-2'],
+      ['…1', '…2'],
     ],
     [
       ['frankfurt', 'virginia'],
@@ -235,7 +235,7 @@ describe("a trace's long names", () => {
     ],
     [
       ['paxos-0.svc.local', 'paxos-1.svc.local'],
-      ['…os-0', '…os-1'],
+      ['…0', '…1'],
     ],
     [
       ['eu-zone-1', 'eu-zone-2', 'us-zone-1'],

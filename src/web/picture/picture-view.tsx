@@ -6,6 +6,7 @@ import { NodeCard } from '../cluster/cluster-view.js';
 import type { BallotTable } from '../playback/ballot-table.js';
 import type { RunAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
+import { drawnName } from './drawn.js';
 import type { Envelope } from './envelopes.js';
 import { Acceptor, Leader, Message } from './figures.js';
 import { KeyView } from './key-view.js';
@@ -37,7 +38,7 @@ interface PictureViewProps {
 }
 
 const MIN_TARGET_PX = 24.5;
-const ROW_LABEL_WIDTH = 5;
+const [ROW_LABEL_WIDTH, NAME_LETTER_WIDTH] = [5, 0.55];
 
 function useField(element: RefObject<HTMLElement | null>): Field {
   const [field, setField] = useState<Field>({ width: 50, height: 24, target: 1.6 });
@@ -91,6 +92,11 @@ function Wires({ picture, layout }: { readonly picture: Picture; readonly layout
       })}
     </svg>
   );
+}
+
+function nameIn(width: number, { name }: Figure, row: readonly Figure[]): string {
+  const peers = row.map((peer) => peer.name);
+  return drawnName(name, peers, Math.max(3, Math.floor(width / NAME_LETTER_WIDTH)));
 }
 
 function captionStyle({ nodes, captions, captionWidth, disc }: Layout, id: string, index: number) {
@@ -218,11 +224,17 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
         node(
           leader,
           `leader ${leader.proposal?.colour ?? ''}`,
-          <Leader {...leader} />,
+          <Leader {...leader} name={nameIn(layout.disc, leader, leaders)} />,
           captionStyle(layout, leader.id, index),
         ),
       )}
-      {acceptors.map((acceptor) => node(acceptor, 'acceptor', <Acceptor {...acceptor} />))}
+      {acceptors.map((acceptor) =>
+        node(
+          acceptor,
+          'acceptor',
+          <Acceptor {...acceptor} name={nameIn(layout.column, acceptor, acceptors)} />,
+        ),
+      )}
       <KeyView entries={keyEntries} box={layout.key} />
       {envelopes.map((envelope) => (
         <button

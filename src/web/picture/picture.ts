@@ -11,7 +11,7 @@ import type { Delivery } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { acceptorsDownAfter, cutNodesAfter, leadersDownAfter } from '../run/traffic.js';
 import { type PromiseLine, describePromises, lineOf } from './caption.js';
-import { type DrawnVote, drawnBallot, drawnName, drawnVote } from './drawn.js';
+import { type DrawnVote, drawnBallot, drawnVote } from './drawn.js';
 import { type Envelope, envelopesAt } from './envelopes.js';
 import type { Moment } from './moment.js';
 import {
@@ -25,7 +25,7 @@ import { type HeldPromise, promisesAt } from './promises.js';
 
 export interface Figure {
   readonly id: string;
-  /** The id, shortened to fit. */
+  /** Unlike the id, it is the same for the two roles of one node. */
   readonly name: string;
   /** `crashed` lasts for the step in which an acceptor crashes and restarts. */
   readonly health: 'up' | 'crashed' | 'down';
@@ -84,15 +84,6 @@ interface StoredState {
   readonly votes?: readonly (Vote | null)[];
 }
 
-const MAX_NAME_LENGTH = 12;
-
-function nameOf({ lanes }: Playback, lane: number): string {
-  const peers = lanes
-    .filter(({ role }) => role === lanes[lane]!.role)
-    .map(({ id }) => nodeNameOf(id));
-  return drawnName(nodeNameOf(lanes[lane]!.id), peers, MAX_NAME_LENGTH);
-}
-
 const isFaultyAt = ({ rows }: Playback, lane: number, step: number): boolean =>
   rows.slice(0, step).some(({ fault }) => fault?.laneIndex === lane);
 
@@ -114,7 +105,7 @@ function acceptorAt(source: PictureSource, acceptor: number, step: number): Acce
   );
   return {
     id: names.acceptor(acceptor),
-    name: nameOf(playback, lane),
+    name: names.acceptor(acceptor),
     ballot: promiseAs(drawnBallot(promised, playback)),
     votes: votes.map((cast) => drawnVote(cast, playback)),
     isCut: cutNodesAfter(run.actions.slice(0, step)).acceptors.has(acceptor),
@@ -169,7 +160,7 @@ function leaderAt(source: PictureSource, leader: number, moment: Moment): Leader
   const isDown = leadersDownAfter(actions).has(leader);
   const figure = {
     id: leaderName(run.config, leader),
-    name: nameOf(playback, leader),
+    name: nodeNameOf(leaderName(run.config, leader)),
     health: isDown ? ('down' as const) : ('up' as const),
     isCut: cutNodesAfter(actions).leaders.has(leader),
     isFaulty: isFaultyAt(playback, leader, moment.leaderStep),

@@ -54,6 +54,7 @@ export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFig
           focus={focusAt(shown, moment.acceptorStep)}
           playback={playback}
           hidesOutlook={isConcealed}
+          explainsRanks
         />
         {view !== 'Timeline' && picture.learners.length > 0 && (
           <div class="learners">

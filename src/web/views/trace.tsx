@@ -301,7 +301,7 @@ function TraceBoard({
           ) : (
             <PictureView picture={picture} table={table} isMoving={isMoving} />
           )}
-          <BallotTableView table={table} focus={focus} playback={playback} />
+          <BallotTableView table={table} focus={focus} playback={playback} explainsRanks />
           {!showsTimeline && picture.learners.length > 0 && (
             <div class="learners">
               {picture.learners.map((node) => (
