@@ -3,11 +3,12 @@
  * The replies are the trace's own, which a correct node might not have sent.
  */
 
-import { type History, highestVote, maxBal } from '../../../model/history.js';
+import type { History } from '../../../model/history.js';
 import type { Action, Cluster } from '../../../model/synod.js';
-import { type Reply, sameVote } from '../../../model/types.js';
+import { type Ballot, type Reply, type Vote, NO_BALLOT, sameVote } from '../../../model/types.js';
 import type { CompiledTrace } from '../../check/rules/compile.js';
-import type { TraceEvent } from '../../trace/wire/wire.js';
+import { isNoBallot } from '../../check/rules/symbol-table.js';
+import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import { configFromOrigin } from '../run/config.js';
 import { leaderIdOf, listDisplayNames, logsRequiredEvents } from '../run/origin.js';
 import type { RunAction } from '../run/run-action.js';
@@ -23,16 +24,43 @@ export interface TraceRun {
 /** More would not fit in the picture, or would make the invariants slow. */
 const LIMITS = { acceptors: 5, leaders: 4, ballots: 6, events: 400 };
 
-/** A trace shows only what an acceptor has sent. */
-const withInferredStates = (cluster: Cluster): Cluster => ({
-  ...cluster,
-  acceptors: cluster.acceptors.map(({ history }) => {
-    const vote = highestVote(history);
-    // A faulty acceptor can have several votes in its highest ballot.
-    const votes = history.votes.filter(({ ballot }) => ballot === vote?.ballot);
-    return { history, state: { promised: maxBal(history), vote, votes } };
-  }),
-});
+interface StoredState {
+  readonly promised: Ballot;
+  readonly vote: Vote | null;
+  /** A faulty acceptor can have several votes in its highest ballot. */
+  readonly votes: readonly Vote[];
+}
+
+function storedState(promised: Ballot, cast: readonly Vote[]): StoredState {
+  const highest = Math.max(NO_BALLOT, ...cast.map(({ ballot }) => ballot));
+  const votes = cast.filter(({ ballot }) => ballot === highest);
+  return { promised: Math.max(promised, highest), vote: votes.at(-1) ?? null, votes };
+}
+
+/** Infers an acceptor's state from its replies, and from what it says that a restart recovered. */
+function stateAfter(
+  event: TraceEvent,
+  { rankOf, valueOf }: CompiledTrace,
+  state: StoredState,
+  history: History,
+): StoredState {
+  const votesIn = (token: BallotToken): Vote[] =>
+    history.votes.filter(({ ballot }) => ballot === rankOf(token));
+  if (event.kind === 'promise')
+    return { ...state, promised: Math.max(state.promised, rankOf(event.ballot)) };
+  if (event.kind === 'accepted') {
+    const others = state.votes.filter(({ ballot }) => ballot !== rankOf(event.ballot));
+    return storedState(state.promised, [...others, ...votesIn(event.ballot)]);
+  }
+  if (event.kind !== 'restart') return state;
+  const { promised, votes } = event;
+  return storedState(
+    promised === undefined ? state.promised : isNoBallot(promised) ? NO_BALLOT : rankOf(promised),
+    votes?.flatMap(({ ballot, value }) =>
+      value === undefined ? votesIn(ballot) : { ballot: rankOf(ballot), value: valueOf(value) },
+    ) ?? state.votes,
+  );
+}
 
 const messagesOf = ({ prepares, accepts, acceptors }: Cluster): string =>
   JSON.stringify([prepares, accepts, acceptors.map(({ history }) => history)]);
@@ -139,11 +167,25 @@ export function runOfTrace(playback: TracePlayback): TraceRun | null {
   const owners = ownersOf(compiledTrace);
   const leaders = [...new Set(owners)].sort();
   if (owners === null || leaders.length > LIMITS.leaders) return null;
-  const start = withInferredStates(playback.clusterAt(0));
+  const states = acceptors.map(() => storedState(NO_BALLOT, []));
+  const withStates = (cluster: Cluster): Cluster => ({
+    ...cluster,
+    acceptors: cluster.acceptors.map(({ history }, index) => ({ history, state: states[index] })),
+  });
+  const start = withStates(playback.clusterAt(0));
   const recordedSteps: ExecutedStep[] = [];
   const stepCounts = [0];
   for (const [index, { event }] of trace.events.entries()) {
-    const after = withInferredStates(playback.clusterAt(index + 1));
+    const cluster = playback.clusterAt(index + 1);
+    const acceptor = acceptors.indexOf(event.at);
+    if (acceptor >= 0)
+      states[acceptor] = stateAfter(
+        event,
+        compiledTrace,
+        states[acceptor]!,
+        cluster.acceptors[acceptor]!.history,
+      );
+    const after = withStates(cluster);
     const before = recordedSteps.at(-1)?.after ?? start;
     const steps = stepsOf(event, compiledTrace, leaders, before, after);
     if (steps === null) return null;

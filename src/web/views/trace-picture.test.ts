@@ -23,47 +23,53 @@ const brokenAt = (...args: Parameters<typeof traceInvariantsAt>): string[] =>
   );
 
 describe("a trace in the lessons' picture", () => {
-  it('agrees with the verdict and the history of every single-decree trace of the corpus', async () => {
-    const { traces } = JSON.parse(readCorpus('manifest.json')) as {
-      traces: { file: string; verdict: string }[];
-    };
-    const verdicts: string[] = [];
-    for (const { file, verdict } of traces) {
-      const text = readCorpus(file);
-      const trace = text.includes('"profile":"synod"') ? await pictured(text) : null;
-      if (trace === null) continue;
-      verdicts.push(verdict);
-      const { rows, names, clusterAt } = trace.playback;
-      if (verdict === 'unsafe') expect(brokenAt(trace, rows.length), file).not.toEqual([]);
-      for (let cursor = 0; cursor <= rows.length; cursor++) {
-        const { leaders, acceptors, envelopes } = tracePictureAt(trace, cursor, 'done');
-        const figures = [...leaders, ...acceptors];
-        const ids = figures.map(({ id }) => id);
-        expect(
-          [...new Set([...ids, ...envelopes.flatMap(({ from, to }) => [from, to])])],
-          file,
-        ).toEqual(ids);
-        expect(
-          acceptors.map(({ votes }) => votes.map(({ label }) => label)),
-          file,
-        ).toEqual(
-          clusterAt(cursor).acceptors.map(({ history }) => {
-            const highest = Math.max(...history.votes.map(({ ballot }) => ballot));
-            return history.votes.flatMap(({ ballot, value }) =>
-              ballot === highest ? names.value(value) : [],
-            );
-          }),
-        );
-        if (verdict === 'conforms')
+  it(
+    'agrees with the verdict and the history of every single-decree trace of the corpus',
+    { tags: 'long' },
+    async () => {
+      const { traces } = JSON.parse(readCorpus('manifest.json')) as {
+        traces: { file: string; verdict: string }[];
+      };
+      const verdicts: string[] = [];
+      for (const { file, verdict } of traces) {
+        const text = readCorpus(file);
+        const trace = text.includes('"profile":"synod"') ? await pictured(text) : null;
+        if (trace === null) continue;
+        verdicts.push(verdict);
+        const { rows, names, clusterAt } = trace.playback;
+        if (verdict === 'unsafe') expect(brokenAt(trace, rows.length), file).not.toEqual([]);
+        for (let cursor = 0; cursor <= rows.length; cursor++) {
+          const { leaders, acceptors, envelopes } = tracePictureAt(trace, cursor, 'done');
+          const figures = [...leaders, ...acceptors];
+          const ids = figures.map(({ id }) => id);
           expect(
-            [...brokenAt(trace, cursor), ...figures.filter(({ isFaulty }) => isFaulty)],
+            [...new Set([...ids, ...envelopes.flatMap(({ from, to }) => [from, to])])],
             file,
-          ).toEqual([]);
+          ).toEqual(ids);
+          // A restart can lose a vote that the history keeps.
+          if (!text.includes('"restart"'))
+            expect(
+              acceptors.map(({ votes }) => votes.map(({ label }) => label)),
+              file,
+            ).toEqual(
+              clusterAt(cursor).acceptors.map(({ history }) => {
+                const highest = Math.max(...history.votes.map(({ ballot }) => ballot));
+                return history.votes.flatMap(({ ballot, value }) =>
+                  ballot === highest ? names.value(value) : [],
+                );
+              }),
+            );
+          if (verdict === 'conforms')
+            expect(
+              [...brokenAt(trace, cursor), ...figures.filter(({ isFaulty }) => isFaulty)],
+              file,
+            ).toEqual([]);
+        }
       }
-    }
-    for (const verdict of ['conforms', 'unsafe'])
-      expect(verdicts.filter((other) => other === verdict).length).toBeGreaterThan(50);
-  });
+      for (const verdict of ['conforms', 'unsafe'])
+        expect(verdicts.filter((other) => other === verdict).length).toBeGreaterThan(50);
+    },
+  );
 
   it('breaks an invariant at the event that violates it, and counts events as steps', async () => {
     const trace = await pictured(colocatedTrace());
@@ -77,6 +83,14 @@ describe("a trace in the lessons' picture", () => {
     const trace = await pictured(readCorpus('rejected/mutant-L1.ndjson'));
     const agreement = traceInvariantsAt(trace, 12).filter(({ name }) => /agreement/i.test(name));
     expect(agreement).toMatchObject([{ status: 'broken' }]);
+  });
+
+  it('shows what an acceptor recovered in a restart', async () => {
+    // In its 19th event, a3 restarts with its vote in ballot 1, although it has voted in ballot 3.
+    const trace = await pictured(readCorpus('rejected/mutant-D6.ndjson'));
+    const a3At = (cursor: number) => tracePictureAt(trace, cursor, 'done').acceptors[2];
+    expect(a3At(18)).toMatchObject({ health: 'down', votes: [{ ballot: '3' }], isFaulty: false });
+    expect(a3At(19)).toMatchObject({ health: 'up', votes: [{ ballot: '1' }], isFaulty: true });
   });
 
   it('draws a node that leads and accepts twice, and rings only the faulty role', async () => {

@@ -133,9 +133,17 @@ function learnersAt({ playback, faults }: PicturedTrace, cursor: number): SceneN
       const text = [...new Set(values)].join(', ') || 'nothing';
       return { label: drawnName(id, ids, MAX_NAME_LENGTH), text };
     });
-  const wrong = faults.find(({ step, figureId }) => figureId === null && step <= cursor);
+  const wrong = decisions.find(
+    ({ step }) => step <= cursor && faults.some((fault) => fault.step === step),
+  );
   const facts = markChanges(factsAt(cursor - 1), factsAt(cursor));
-  return [{ id: 'Decided', facts, fault: wrong && `wrong in step ${wrong.step}` }];
+  return [
+    {
+      id: 'Decided',
+      facts,
+      fault: wrong && `${drawnName(wrong.at, ids, MAX_NAME_LENGTH)} is wrong`,
+    },
+  ];
 }
 
 /** Marks the steps in which the checker saw a node go wrong, up to `cursor` events. */
