@@ -149,10 +149,12 @@ describe.skipIf(PAGE_PATH === undefined)('the picture in Chromium (npm run test:
     await page.context().close();
   });
 
-  it('shows the whole summary of an unsafe trace on a phone, and no tick', async () => {
+  it('shows the whole summary of an unsafe partial trace on a phone, and no tick', async () => {
     const { page } = await openPage(browser, '', { viewport: { width: 390, height: 800 } });
     const trace = new URL('../../traces/rejected/mutant-A1.ndjson', import.meta.url);
-    await openTrace(page, 'a1.ndjson', readFileSync(trace));
+    // A trace that may omit events keeps its timeline and cards.
+    const partial = readFileSync(trace, 'utf8').replace(/"complete":\[[^\]]*\]/, '"complete":[]');
+    await openTrace(page, 'a1.ndjson', partial);
     await button(page, 'Report').waitFor();
     await page.locator('.timeline').waitFor();
     expect(
