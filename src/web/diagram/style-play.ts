@@ -54,6 +54,13 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
 .cell.trimmed .box { width: auto; padding: 0 .3em; font-weight: 400; }
 .sentence .name { color: var(--dim); font-size: .875em; }
 
+/* Buttons keep their size in a small frame, which is then as short of room as a projector. */
+@media (min-width: 48rem) and (max-height: 36rem) {
+  .task:has(.feedback, .told-answer) h1 { position: absolute; clip-path: inset(50%); }
+  .side:has(.feedback, .told-answer) { gap: 0; padding-top: 0; line-height: 1.25; }
+  .task :is(.words, .feedback, .runs) { margin-block: .3em; line-height: 1.25; }
+}
+
 @media (max-width: 47.99rem) {
   #page:has(.play) { height: auto; min-height: 100dvh; }
   .play, .present .play { flex: 1 1 auto; display: flex; flex-direction: column; }
