@@ -3,16 +3,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { TRAVEL_MS } from './diagram/dimensions.js';
 import { isMotionReduced } from './picture/moment.js';
-import { nextAutomaticStep } from './run/automatic.js';
 import type { StepControls } from './views/controls.js';
-import type { LessonFlow } from './views/flow.js';
-import {
-  type PageCommand,
-  type PageState,
-  currentRun,
-  isPlayground,
-  stepCountOf,
-} from './views/page-state.js';
+import { type LessonFlow, standstillOf } from './views/flow.js';
+import { type PageCommand, type PageState, isPlayground, stepCountOf } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 const STEP_MS = 2 * TRAVEL_MS + 250;
@@ -48,13 +41,11 @@ export function useAutoplay(
   const [isHeld, hold] = useState(false);
   const runsOn = isPlayground(state);
   const isAtEnd = cursor === stepCountOf(state);
-  const automaticStep = runsOn && isAtEnd ? nextAutomaticStep(currentRun(state)) : undefined;
-  const standstill = automaticStep?.kind === 'standstill' ? automaticStep : undefined;
   const command = isAtQuestion || (isAtEnd && !runsOn) ? undefined : next?.command;
   useEffect(() => {
     if (isHeld) return undefined;
     if (!isPlaying || command === undefined) {
-      if (starter !== null && !standstill?.awaitsRepair) setStarter(null);
+      if (starter !== null && !standstillOf(state)?.awaitsRepair) setStarter(null);
       return undefined;
     }
     const delay = lesson !== null && cursor === 0 ? FIRST_LESSON_STEP_MS : STEP_MS;
@@ -74,7 +65,6 @@ export function useAutoplay(
   return {
     isPlaying,
     runsOn,
-    idleReason: standstill?.reason,
     toggleAutoplay,
     hold,
     dispatch,

@@ -19,7 +19,7 @@ const node = (page: Page, id: string) => page.locator(`button[data-key=${id}]`);
 const waitForStep = (page: Page, step: string) =>
   page.locator('.count').getByText(step, { exact: true }).waitFor();
 const waitForStatus = (page: Page, text: string) =>
-  page.locator('.now-line').getByText(text).waitFor();
+  page.locator('.now-line, .own').getByText(text).waitFor();
 
 async function act(page: Page, id: string, action: string): Promise<void> {
   await node(page, id).click();
@@ -27,7 +27,7 @@ async function act(page: Page, id: string, action: string): Promise<void> {
 }
 
 const textsOf = (page: Page): Promise<string[]> =>
-  page.locator('.count, .now-line, .ballots, .checks, .field, .notice').allTextContents();
+  page.locator('.count, .now-line, .words, .ballots, .checks, .field, .notice').allTextContents();
 
 describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run test:page)', () => {
   let browser: Browser;
@@ -103,6 +103,8 @@ describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run te
     await act(page, 'p1', 'Crash');
     await waitForStatus(page, 'No ballot is left');
     expect(await page.locator('.ballots').textContent()).toContain('y is chosen');
+    await button(page, 'Start over').click();
+    await page.waitForURL(/#cluster=3,2,3,2&state/);
   });
 
   it('steps by Space and Page Down wherever a click has left the focus', async () => {
@@ -140,7 +142,7 @@ describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run te
   it('says what a lost disk breaks', async () => {
     const page = await open(`${EMPTY}&run=${CHOSEN}`);
     await act(page, 'a1', 'Restart without its disk');
-    await page.locator('.own').getByText('a1 restarts without its vote').waitFor();
+    await page.locator('.side').getByText('a1 restarts without its vote').waitFor();
     expect(await page.locator('.own').textContent()).not.toContain('Two values are chosen');
     await act(page, 'a2', 'Restart without its disk');
     await act(page, 'a3', 'Cut its links');

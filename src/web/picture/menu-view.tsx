@@ -48,7 +48,7 @@ export function MenuView({
   const side =
     anchor.y < field.height / 2
       ? { top: `${anchor.y + anchor.height / 2}em` }
-      : { bottom: `${field.height - anchor.y + anchor.height / 2}em` };
+      : { bottom: `${field.height - anchor.y + anchor.height / 2}em`, maxHeight: `${anchor.y}em` };
   return (
     <div
       class="action-menu"

@@ -132,7 +132,7 @@ function retry(
   return activeBallots.length === 1
     ? undefined
     : standstill(
-        `${leaderName(config, leader)} would try again, but ${describeBallotLimit(run)}. Crash it to end the duel.`,
+        `${leaderName(config, leader)} would try again, but ${describeBallotLimit(run)}. To end the duel, crash ${leaderName(config, leader)}.`,
         true,
       );
 }

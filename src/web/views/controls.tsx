@@ -12,8 +12,6 @@ export interface StepControls {
   readonly isPlaying: boolean;
   /** True if the cluster runs by itself after the last step. */
   readonly runsOn: boolean;
-  /** Why such a cluster has no step to take. */
-  readonly idleReason: string | undefined;
   readonly toggleAutoplay: () => void;
   /** Holds back autoplay for a while, without ending it. */
   readonly hold: (isHeld: boolean) => void;
@@ -44,7 +42,7 @@ export function Controls({
   cursor,
   isUnderway = false,
   nextAction,
-  stepControls: { advance, isPlaying, runsOn, idleReason, toggleAutoplay },
+  stepControls: { advance, isPlaying, runsOn, toggleAutoplay },
   goToStep,
 }: ControlsProps) {
   // The previous sentence stays while a request travels, which leaves time to read it.
@@ -66,7 +64,6 @@ export function Controls({
         {outcomes?.map((outcome) => (
           <strong key={outcome}> {outcome}.</strong>
         ))}
-        {idleReason !== undefined && !isUnderway && <em> {idleReason}</em>}
       </p>
       <span class="count">
         {cursor}/{stepCount}

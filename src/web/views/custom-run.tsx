@@ -16,6 +16,7 @@ import {
 import { violationsUpTo } from '../playback/playback.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import type { Run } from '../run/run.js';
+import { standstillOf } from './flow.js';
 import { type PageCommand, type PageState, currentRun } from './page-state.js';
 
 export function CustomRunPanel({
@@ -27,11 +28,17 @@ export function CustomRunPanel({
 }) {
   const run = currentRun(state);
   const { origin, mutants } = run.config;
+  const standstill = standstillOf(state);
   return (
     <section class="task own" aria-labelledby="own-title">
       <h1 id="own-title">Playground</h1>
       <div class="words" aria-live="polite">
         <p>{describeChallenge(run, state.cursor)}</p>
+        {standstill && (
+          <p>
+            <strong>{standstill.reason}</strong>
+          </p>
+        )}
       </div>
       <div class="runs">
         {state.branches.length > 1 && (
@@ -91,19 +98,18 @@ function shortMutantTitle(id: string): string {
 }
 
 function describeDiskLoss(run: Run, cursor: number): string {
-  const { rows, protocol } = playbackOfRun(run);
-  const loss = rows
+  const playback = playbackOfRun(run);
+  const hasForgotten = playback.rows
     .slice(0, cursor)
-    .find(({ fault }, index) => fault && run.actions[index]!.kind === 'wipe');
-  if (loss === undefined)
+    .some(({ isCause }, index) => isCause && run.actions[index]!.kind === 'wipe');
+  if (!hasForgotten)
     return 'The lost disk held nothing that a leader relies on. Try again after a vote.';
-  const isUnsafe = violationsUpTo(playbackOfRun(run), cursor).some(
-    ({ name }) => name === safetyPropertyNames(protocol).at(-1),
-  );
+  const safety = safetyPropertyNames(playback.protocol).at(-1);
+  const isUnsafe = violationsUpTo(playback, cursor).some(({ name }) => name === safety);
   const [harm, question] = run.config.isRegister
     ? ['An update is lost.', 'Can you now lose an update?']
     : ['Two values are chosen.', 'Can you now get two values chosen?'];
-  return `${loss.fault!.text}, but Paxos relies on an acceptor to remember. ${isUnsafe ? harm : question}`;
+  return `Paxos does not tolerate an acceptor that forgets. ${isUnsafe ? harm : question}`;
 }
 
 function describeChallenge(run: Run, cursor: number): string {

@@ -8,7 +8,7 @@ import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
 import { type LessonRun, type AnswerOption, runOfLesson, runOfAnswer } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { nextAutomaticStep } from '../run/automatic.js';
+import { type Standstill, nextAutomaticStep } from '../run/automatic.js';
 import { type ClusterConfig, DEFAULT_CONFIG, enabledMutants, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';
 import { serializeRunAction } from '../run/run-action.js';
@@ -159,6 +159,13 @@ function automaticStepOf(run: Run): NextAction | null {
   return action.kind === 'standstill'
     ? null
     : { label: 'Step', command: { kind: 'take', action }, isPausePoint: false };
+}
+
+/** Says why Play and Step have nothing to do at the current step of the Playground. */
+export function standstillOf(state: PageState): Standstill | undefined {
+  const isAtEnd = isPlayground(state) && state.cursor === stepCountOf(state);
+  const step = isAtEnd ? nextAutomaticStep(currentRun(state)) : undefined;
+  return step?.kind === 'standstill' ? step : undefined;
 }
 
 const pauseBefore = (label: string, command: PageCommand): NextAction => ({

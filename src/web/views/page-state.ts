@@ -203,11 +203,15 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
     case 'clear':
       return {
         ...INITIAL_PAGE_STATE,
-        branches: [
-          { config: run.config.origin === undefined ? run.config : DEFAULT_CONFIG, actions: [] },
-        ],
+        branches: [{ config: freshConfig(run.config), actions: [] }],
       };
   }
+}
+
+/** Drops the ballots that a run has added, through all of which Play would otherwise go. */
+function freshConfig(config: ClusterConfig): ClusterConfig {
+  const ballots = Math.min(config.ballots, Math.max(DEFAULT_CONFIG.ballots, config.leaders));
+  return config.origin === undefined ? normalizeConfig({ ...config, ballots }) : DEFAULT_CONFIG;
 }
 
 /** Returns the steps of the opened file, or undefined if the page shows a run of its own. */
