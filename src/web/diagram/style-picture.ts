@@ -80,6 +80,7 @@ background: var(--value, var(--paper)); font-size: .92em; font-weight: 700; }
 .point, .sample-request { min-width: 1.5em; padding: 0 .25em; border: .12em solid var(--value, var(--dim)); border-radius: 1em; \
 background: var(--paper); color: var(--value, var(--dim)); font-size: .75em; font-weight: 700; line-height: 1.26; }
 .envelope:is(:hover, [aria-expanded=true]):not(:disabled) { box-shadow: 0 0 0 .2em var(--line); }
+.field:has(.action-menu) > .envelope:disabled { pointer-events: none; }
 .moving .envelope { transition: left ${TRAVEL_MS}ms ease-in, top ${TRAVEL_MS}ms ease-in; }
 .moving .envelope.new { animation: leave ${TRAVEL_MS}ms ease-out; }
 .moving .badge, .moving .vote { animation: pop .25s; }

@@ -133,6 +133,9 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
   const requests = envelopes.filter(({ delivery, status }) => delivery && status === 'in flight');
   const request = requests.find(({ id }) => id === selectedId);
   const anchor = request ? layout.spots.get(request) : layout.nodes.get(selectedId ?? '');
+  // An open menu can cover so much of another message that a finger could not hit it.
+  const canOpen = (envelope: Envelope): boolean =>
+    anchor ? envelope === request : requests.includes(envelope);
   const close = (): void => {
     // A message may be about to disappear, so the focus moves to its recipient.
     const nodes = [...element.current!.querySelectorAll<HTMLElement>('[data-key]')];
@@ -243,7 +246,7 @@ export function PictureView({ picture, table, isMoving, control }: PictureViewPr
           class={messageClass(envelope, layout)}
           style={messageStyle(envelope, layout)}
           title={envelope.text}
-          {...(requests.includes(envelope) ? opener(envelope.id) : { disabled: true })}
+          {...(canOpen(envelope) ? opener(envelope.id) : { disabled: true })}
         >
           <Message {...envelope} isDot={layout.spots.get(envelope)!.isDot} />
         </button>
