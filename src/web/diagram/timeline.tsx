@@ -73,8 +73,10 @@ export function Timeline({
   const scale = scaleFor(playback.lanes.length, viewport.widthRem, viewport.isNarrow, maxLaneWidth);
   const rowCount = playback.rows.length + 1;
   const measureViewport = (): void => {
+    // A scroll event can arrive after the timeline has been removed.
+    if (container.current === null) return;
     // Unlike `clientWidth`, `offsetWidth` does not change when a scroll bar appears.
-    const { scrollTop, clientHeight, offsetWidth } = container.current!;
+    const { scrollTop, clientHeight, offsetWidth } = container.current;
     const measuredViewport = {
       top: scrollTop,
       height: clientHeight,
