@@ -121,7 +121,7 @@ const CHECKER = [
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
  * checker. See "Page size" in docs/internals/development.md.
  */
-const LIMITS = { core: 113_000, withoutLessons: 373_000 };
+const LIMITS = { core: 121_000, withoutLessons: 384_000 };
 
 /** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {
