@@ -33,6 +33,8 @@ export interface PageState {
    */
   readonly branches: readonly Run[];
   readonly branch: number;
+  /** The number of ballots that the cluster was opened or configured with, before steps added more. */
+  readonly configuredBallots: number;
   /** The number of steps taken in the current run or trace. */
   readonly cursor: number;
   /**
@@ -99,6 +101,7 @@ const MAX_BRANCHES = 20;
 export const INITIAL_PAGE_STATE: PageState = {
   branches: [{ config: DEFAULT_CONFIG, actions: [] }],
   branch: 0,
+  configuredBallots: DEFAULT_CONFIG.ballots,
   cursor: 0,
   furthestStep: 0,
   lesson: null,
@@ -124,6 +127,7 @@ export const stateFromLink = ({
 }: Omit<ParsedLink, 'lesson'> & { readonly lesson?: number | null }): PageState => ({
   ...INITIAL_PAGE_STATE,
   branches: [run],
+  configuredBallots: run.config.ballots,
   cursor,
   furthestStep: cursor,
   lesson,
@@ -152,7 +156,6 @@ export const REPLACING_COMMANDS: readonly PageCommand['kind'][] = [
 ];
 
 function applyCommand(state: PageState, command: PageCommand): PageState {
-  const run = currentRun(state);
   switch (command.kind) {
     case 'go':
       return { ...state, cursor: clampCursor(command.to, state) };
@@ -201,17 +204,17 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
     case 'restore':
       return command.state;
     case 'clear':
-      return {
-        ...INITIAL_PAGE_STATE,
-        branches: [{ config: freshConfig(run.config), actions: [] }],
-      };
+      return startOver(state);
   }
 }
 
 /** Drops the ballots that a run has added, through all of which Play would otherwise go. */
-function freshConfig(config: ClusterConfig): ClusterConfig {
-  const ballots = Math.min(config.ballots, Math.max(DEFAULT_CONFIG.ballots, config.leaders));
-  return config.origin === undefined ? normalizeConfig({ ...config, ballots }) : DEFAULT_CONFIG;
+function startOver(state: PageState): PageState {
+  const { config } = currentRun(state);
+  if (config.origin !== undefined) return INITIAL_PAGE_STATE;
+  const { configuredBallots } = state;
+  const fresh = normalizeConfig({ ...config, ballots: configuredBallots });
+  return { ...INITIAL_PAGE_STATE, branches: [{ config: fresh, actions: [] }], configuredBallots };
 }
 
 /** Returns the steps of the opened file, or undefined if the page shows a run of its own. */
@@ -266,6 +269,7 @@ function openRun(
     ...INITIAL_PAGE_STATE,
     branches: [...retainedBranches, { ...run, config }],
     branch: retainedBranches.length,
+    configuredBallots: config.ballots,
     cursor,
     lesson,
     answerCell: answerCell ?? null,
@@ -350,6 +354,10 @@ function configure(state: PageState, config: ClusterConfig): PageState {
   return {
     ...INITIAL_PAGE_STATE,
     branches: [run],
+    configuredBallots:
+      config.ballots === currentRun(state).config.ballots
+        ? state.configuredBallots
+        : config.ballots,
     cursor: Math.min(state.cursor, run.actions.length),
     lesson: state.lesson,
     answerCell: state.answerCell,
