@@ -64,4 +64,13 @@ describe.skipIf(PAGE_PATH === undefined)('answers in Chromium (npm run test:page
     expect(await links()).toEqual([...claims.slice(0, 4), `${claims[4]} Agreement`]);
     await page.context().close();
   });
+
+  it('shows the proof so far beside the last question on a phone', async () => {
+    const viewport = { width: 390, height: 844 };
+    const { page } = await openPage(browser, 'lesson=18&at=12', { viewport });
+    await page.getByRole('button', { name: 'Induction' }).click();
+    const claims = LESSONS[17]!.runs.slice(0, 4).map(({ proofLink }) => proofLink!.claim);
+    expect(await textsInView(page, '.checks .sentence')).toEqual(expect.arrayContaining(claims));
+    await page.context().close();
+  });
 });

@@ -83,5 +83,8 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
   .side .task { flex: 1 0 auto; }
   .side :is(.latest, .harm) { position: sticky; bottom: 5.2rem; z-index: 2; background: var(--bad-soft); box-shadow: 0 0 0 .25rem var(--paper); }
   .side .checks h2 { margin: 0; }
+  /* A long list, such as a proof, needs the room of its heading. */
+  .side .checks:has(li:nth-child(4)) h2 { position: absolute; clip-path: inset(50%); }
+  .checks:has(li:nth-child(4)) li { padding-block: 0; }
 }
 `;
