@@ -73,7 +73,7 @@ describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run te
     await waitForStatus(page, 'a1 votes for x in ballot 1');
     await act(page, 'p1', 'Crash');
     await button(page, 'Play').click();
-    await waitForStatus(page, 'The cluster has decided');
+    await waitForStatus(page, 'The last ballot has chosen');
     await expectDemonstration(
       page,
       9,
@@ -89,7 +89,7 @@ describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run te
     await waitForStatus(page, 'No quorum can be reached');
     await expectDemonstration(page, 5, 'run=cut~a2,cut~a3,prepare1,prepare1~a1');
     await act(page, 'a2', 'Mend its links');
-    await waitForStatus(page, 'The cluster has decided');
+    await waitForStatus(page, 'The last ballot has chosen');
   });
 
   it('lets two leaders duel up to the last ballot, in four clicks', async () => {
@@ -180,7 +180,7 @@ describe.skipIf(PAGE_PATH === undefined)('the Playground in Chromium (npm run te
       (await page.locator('.play').boundingBox())!.y,
     );
     await button(page, 'Play').click();
-    await waitForStatus(page, 'The cluster has decided');
+    await waitForStatus(page, 'The last ballot has chosen');
   });
 
   it('starts nothing by itself in presentation mode', async () => {

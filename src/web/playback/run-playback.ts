@@ -87,7 +87,7 @@ type RowOfStep = Omit<PlaybackRow, 'causeStepIndexes' | 'violations' | 'isCause'
 
 const RESULT_OF_NODE_CHANGE: Readonly<Record<NodeChange['kind'], string>> = {
   leaderDown: 'crashes and stays down',
-  leaderUp: 'restarts',
+  leaderUp: 'restarts with what it knew',
   cut: 'is cut off from the other nodes',
   mend: 'is connected again',
 };

@@ -67,7 +67,7 @@ it('lets a successor finish the work of a leader that crashed in phase 2', () =>
   );
 });
 
-it('does not let a restarted leader use the promises that it had in memory', () => {
+it('does not resume the ballot of a restarted leader', () => {
   const run = runOut(parseRun('prepare1 prepare1~a1 prepare1~a2 down~p1 up~p1', { ballots: 2 }));
   expect(chosenIn(run)).toEqual(['2 y']);
 });

@@ -177,7 +177,7 @@ function nextBallot(run: Run, situation: Situation): Action | Standstill {
     isDecided(cluster.prepares.at(-1) ?? 0) &&
     sinceLastPrepare.every((action) => isModelAction(action) && action.kind !== 'crash');
   return ballot > config.ballots && isSettled
-    ? standstill('The cluster has decided. Click a leader for another ballot.')
+    ? standstill('The last ballot has chosen a value. Click a leader for another ballot.')
     : { kind: 'prepare', ballot };
 }
 

@@ -181,7 +181,7 @@ function LessonText({
     return (
       <p>
         {notice ??
-          'The bug is fixed, and this is the repaired run. Step through it to see what has changed.'}
+          'The bug is fixed, and this is the repaired run. Step back to see what has changed.'}
       </p>
     );
   if (answerCell === null && cursor < lessonRun.questionStep)
