@@ -85,6 +85,8 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
   afterAll(async () => browser.close());
 
   async function open(...files: (object | string)[]): Promise<void> {
+    for (const close of await page.getByRole('alert').getByRole('button').all())
+      await close.click();
     await page.getByLabel('Lesson', { exact: true }).selectOption('');
     await page.getByRole('button', { name: 'Lab' }).click();
     await page.setInputFiles(
