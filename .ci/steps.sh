@@ -61,6 +61,25 @@ step() {
 # skip NAME REASON: the reason names the command that installs the missing program.
 skip() {
   echo "skipped $1: $2" | tee -a "$outcomes"
+  may_skip "$1" || echo "failed  $1, which was skipped. Install what it needs, or add --allow-skip '$1'" >>"$outcomes"
+}
+
+limits_skips=false
+allowed_skips=()
+
+# allow_only_skips TEXT...: from here on, a skipped step fails unless its name has one of these texts.
+allow_only_skips() {
+  limits_skips=true
+  allowed_skips=("$@")
+}
+
+# may_skip NAME
+may_skip() {
+  local text
+  for text in ${allowed_skips[@]+"${allowed_skips[@]}"}; do
+    if [[ -n $text && $1 == *"$text"* ]]; then return; fi
+  done
+  ! $limits_skips
 }
 
 # copy_checkout FOLDER: copies the working tree, without what was installed or built in it.

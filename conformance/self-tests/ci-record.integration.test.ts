@@ -73,3 +73,20 @@ test('repeats a step that has failed since it passed', { tags: 'needs-unix-tools
   run('open_record', step('a', 'false'));
   expect(run(RESUME, step('a')).ran).toEqual(['a']);
 });
+
+test.each([
+  ['', 0],
+  ['allow_only_skips', 1],
+  ["allow_only_skips ''", 1],
+  ['allow_only_skips TLC', 1],
+  ['allow_only_skips lint', 1],
+  ['allow_only_skips lint TLC', 0],
+])(
+  'after "%s", a run with two skips exits with %i',
+  { tags: 'needs-unix-tools' },
+  (opening, expected) => {
+    const inBackground = `in_background ${step('lint', 'echo skipped: no go')}`;
+    const { status, stdout } = run(opening, "skip 'TLC agrees' 'no jar'", inBackground, 'wait');
+    expect([status, stdout.includes('add --allow-skip')]).toEqual([expected, expected === 1]);
+  },
+);
