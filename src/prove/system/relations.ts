@@ -2,7 +2,7 @@
  * The state of single-decree Paxos as first-order relations, each with a function that evaluates it
  * in a state of the executable model. Three relations encode the acceptor's stored promise and
  * vote; the others describe the messages sent. Using relations instead of functions keeps the proof
- * decidable (see docs/internals/proofs.md).
+ * decidable (see src/prove/README.md).
  */
 
 import type { AcceptorState } from '../../../model/acceptor.js';

@@ -2,7 +2,7 @@
  * Decides which messages a search may drop. It records each node's graph of local states from the
  * moves that the search makes. A message is *dead* in a local state if every state that the graph
  * reaches from there ignores it. A later edge can revive a dropped message, which *refutes* the
- * pass. docs/internals/engine.md argues why an unrefuted pass misses nothing.
+ * pass. src/engine/README.md argues why an unrefuted pass misses nothing.
  */
 
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
