@@ -1,4 +1,4 @@
-/** `npm run bench:cluster`. See docs/internals/development.md. */
+/** `npm run bench:cluster`. See README.md. */
 
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';

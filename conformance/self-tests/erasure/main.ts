@@ -1,6 +1,6 @@
 /**
  * Checks the erasure properties on more cases than the tests do, and writes the smallest trace of
- * each kind of failure to a folder. docs/internals/development.md describes the options.
+ * each kind of failure to a folder. README.md describes the options.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

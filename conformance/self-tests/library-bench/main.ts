@@ -1,4 +1,4 @@
-/** `npm run bench:libraries`. See docs/internals/development.md. */
+/** `npm run bench:libraries`. See README.md. */
 
 import { mkdirSync } from 'node:fs';
 import { Command, Option } from '@commander-js/extra-typings';

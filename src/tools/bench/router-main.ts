@@ -1,6 +1,6 @@
 /**
  * Measures the latency and throughput of the router for Maelstrom nodes, with real processes and
- * the message log file. See docs/internals/development.md.
+ * the message log file. See README.md.
  */
 
 import { join } from 'node:path';

@@ -119,7 +119,7 @@ const CHECKER = [
 
 /**
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
- * checker. See "Page size" in docs/internals/development.md.
+ * checker. See "Page size" in .ci/README.md.
  */
 const LIMITS = { core: 121_000, withoutLessons: 384_000 };
 

@@ -170,6 +170,6 @@ export function tablesByPage(results: RecordedResults): Map<string, Tables> {
     (MUTANT_TABLES.has(name) ? mutants : measurements)[name] = lines;
   return new Map([
     ['docs/reference/measurements.md', measurements],
-    ['docs/internals/recorded-results.md', mutants],
+    ['spec/results.md', mutants],
   ]);
 }

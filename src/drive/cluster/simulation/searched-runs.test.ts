@@ -1,7 +1,7 @@
 /**
  * `--seed S --run K` must keep the runs that searches make, which depend on the probes. The files in
  * searched-runs/ were recorded from the release that introduced each version of the simulator, with a
- * line for each run. docs/internals/development.md says when they may be recorded again.
+ * line for each run. src/drive/cluster/README.md says when they may be recorded again.
  */
 
 import { createHash } from 'node:crypto';
