@@ -1,6 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { describe, expect, it } from 'vitest';
 import { COMMANDS, createProgram } from './cli.js';
+import { MAELSTROM_OPTIONS } from './drive/maelstrom.js';
 import { withHelp } from './terminal/help.js';
 
 /** Returns the output of `command` for a help flag, in a terminal of 80 columns. */
@@ -52,6 +53,31 @@ it('paxcheck --help lists every command under a purpose, in 40 lines', async () 
   expect(linesOf(text).length).toBeLessThanOrEqual(40);
   expect(text).not.toMatch(/^Commands:/m);
   for (const name of Object.keys(COMMANDS)) expect(text).toMatch(new RegExp(`^  ${name} `, 'm'));
+});
+
+describe('paxcheck drive --help-all', () => {
+  async function flagsUnder(heading: string): Promise<string[]> {
+    const sections = helpOf(await load('drive'), '--help-all').split('\n\n');
+    const section = sections.find((text) => text.startsWith(`${heading}:\n`))!;
+    return [...section.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map((match) => match[1]!);
+  }
+
+  it('puts every option of a test into a group', async () => {
+    expect(await flagsUnder('Options')).toEqual(['--help', '--help-all']);
+  });
+
+  it("lists Maelstrom's own options together", async () => {
+    const flags = Object.values(MAELSTROM_OPTIONS).map(({ long }) => long);
+    expect(await flagsUnder('Maelstrom nodes')).toEqual(
+      flags.filter((flag) => flag !== '--nemesis'),
+    );
+  });
+
+  it('lists the eight aliases last, one to a line', async () => {
+    expect(helpOf(await load('drive'), '--help-all')).toMatch(
+      /\nAliases:\n(?: {2}--.* name (?:for|of) --[\w-]+\n){8}\nExamples:/,
+    );
+  });
 });
 
 describe('a renamed option', () => {

@@ -97,7 +97,9 @@ function writeCorpus(outputFolder: string, files: ReadonlyMap<string, string>): 
 export const tracesCommand = () =>
   withHelp(
     new Command('traces')
-      .description('Generate valid and invalid example traces, for testing other trace checkers.')
+      .description(
+        'Generate valid and invalid example traces, for testing other trace checkers. To test an implementation of Paxos, use the test vectors of "paxcheck vectors".',
+      )
       .requiredOption('-o, --out <folder>', 'Write the traces to this folder')
       .option('--json', 'Print the result as one JSON object'),
     HELP,

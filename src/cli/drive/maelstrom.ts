@@ -38,35 +38,32 @@ import { type KeepFindings, asInterrupted } from './unfinished.js';
 
 /** The options that apply only to `--maelstrom`. */
 export const MAELSTROM_OPTIONS = {
-  workload: new Option('-w, --workload <name>', 'Maelstrom: the workload').choices(['lin-kv']),
+  workload: new Option('-w, --workload <name>', 'The workload').choices(['lin-kv']),
   rate: new Option(
     '--rate <n>',
-    `Maelstrom: approximate requests per second in all (default: ${MAELSTROM_DEFAULTS.rate})`,
+    `Approximate requests per second in all (default: ${MAELSTROM_DEFAULTS.rate})`,
   ).argParser(parsePositive),
   concurrency: new Option(
     '--concurrency <n>',
-    'Maelstrom: maximum pending requests, or a multiple of the nodes such as 2n',
+    'Maximum pending requests, or a multiple of the nodes such as 2n',
   ),
   keyCount: new Option(
     '--key-count <n>',
-    'Maelstrom: number of keys in use at once (default: a few busy keys and many others)',
+    'Number of keys in use at once (default: a few busy keys and many others)',
   ).argParser(integerParser(1, 1000)),
   latency: new Option(
     '--latency <ms>',
-    'Maelstrom: delay of each message between nodes, in milliseconds (default: 0)',
+    'Delay of each message between nodes, in milliseconds (default: 0)',
   ).argParser(parseNonNegative),
   faults: new Option(
     '--faults <kinds>',
-    'Maelstrom: faults to inject, such as isolate,pause or none; +duplicate,+crash adds to the ' +
+    'Faults to inject, such as isolate,pause or partition or none; +duplicate,+crash adds to the ' +
       'defaults, and -pause removes from them',
   ),
-  nemesis: new Option(
-    '--nemesis <kinds>',
-    'Maelstrom: same as --faults, which also accepts "partition"',
-  ).conflicts('faults'),
+  nemesis: new Option('--nemesis <kinds>', 'Another name for --faults').conflicts('faults'),
   out: new Option(
     '--out <folder>',
-    'Maelstrom: folder for the history, messages, stderr and HTML report (default: a new ' +
+    'Folder for the history, messages, stderr and HTML report (default: a new ' +
       'temporary folder)',
   ).argParser(parseFileName),
 } as const;

@@ -63,6 +63,8 @@ const HELP: HelpPage = {
       "a log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
     'In built-in models, the safety properties are checked even with --invariant. The search stops at ' +
       'the first safety violation, unless you pass --continue. Every invariant of a module counts as one.',
+    '--save-trace writes one run of the model. To test an implementation against the model, use ' +
+      'the test vectors of "paxcheck vectors".',
     'Symmetry reduction merges states that differ only in the names of acceptors or values. ' +
       'State counts and depths match those of TLC.',
   ],

@@ -35,18 +35,15 @@ import {
 
 const HELP: HelpPage = {
   examples: [
-    ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
+    ['Test an acceptor class', 'paxcheck init --template acceptor'],
+    ['Test a node whose network and timers you can replace', 'paxcheck init --template cluster'],
+    ['Test a Python, Go or Java program with its own sockets', 'paxcheck init --template program'],
+    ['Test a leader or learner, or any role without Node', 'paxcheck init --vectors'],
+    ['Check the promises and votes that your tests log', 'paxcheck init'],
     ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
-    ['Add a sample node and a test that injects faults', 'paxcheck init --template cluster'],
-    ['Test a Python, Go or Java program with its sockets', 'paxcheck init --template program'],
-    ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
       'paxcheck init --language go --dir ../my-service --ci github',
-    ],
-    [
-      'Add a sample acceptor with an adapter for "paxcheck drive"',
-      'paxcheck init --template acceptor',
     ],
     ['Print a job for .gitlab-ci.yml', 'paxcheck init --ci gitlab'],
   ],
@@ -77,9 +74,9 @@ export const initCommand = () =>
   withHelp(
     new Command('init')
       .description(
-        'Add test vectors, a trace logger or a cluster test to your project, with sample code and a CI job. Existing files are never changed.',
+        'Add a test of an acceptor, a cluster or a program to your project, or test vectors, or a trace logger. Each comes with sample code and a CI job. Existing files are never changed.',
       )
-      .option('--vectors', 'Add test vectors and a runner instead of a trace logger')
+      .option('--vectors', 'Same as --template vectors')
       .option('--module <file>', 'With --vectors, generate them from your own node model')
       .option(
         '--param <name=value>',
@@ -94,11 +91,8 @@ export const initCommand = () =>
         ).choices(Object.keys(LANGUAGES)),
       )
       .addOption(
-        new Option(
-          '--template, --what <kind>',
-          'Write a trace logger, an acceptor, or a test of a cluster or a whole program',
-        )
-          .choices(STARTER_KINDS)
+        new Option('--template, --what <kind>', 'What to add; "logs" is a trace logger')
+          .choices([...STARTER_KINDS, 'vectors'] as const)
           .default('logs' as const),
       )
       .addOption(
@@ -110,13 +104,14 @@ export const initCommand = () =>
       .option('-d, --dir <folder>', "The project's folder", '.')
       .option('--json', 'Print the result as one JSON object'),
     HELP,
-  ).action(async ({ json = false, vectors = false, ...options }, command) => {
-    if (vectors && command.getOptionValueSource('what') !== 'default')
+  ).action(async ({ json = false, vectors = false, what, ...options }, command) => {
+    if (vectors && what !== 'vectors' && command.getOptionValueSource('what') !== 'default')
       throw new UsageError(
         '--vectors cannot be combined with --template.',
         'To add both, run "paxcheck init" once with each option.',
       );
-    if (options.module !== undefined && !vectors)
+    const kind = vectors ? 'vectors' : what;
+    if (options.module !== undefined && kind !== 'vectors')
       throw new UsageError(
         '--module applies only to test vectors.',
         'Add --vectors to generate test vectors from the model.',
@@ -126,7 +121,9 @@ export const initCommand = () =>
         '--param applies only to vectors from your own model.',
         'Add --vectors --module FILE, or remove the option.',
       );
-    const result = await (vectors ? initVectors : initProject)(options, !json);
+    const result = await (kind === 'vectors'
+      ? initVectors(options, !json)
+      : initProject({ ...options, what: kind }, !json));
     if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
     else if (result.what === 'vectors') printVectorsResult(result);
     else printResult(result);

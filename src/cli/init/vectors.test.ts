@@ -26,6 +26,13 @@ async function runCommand(...args: string[]): Promise<string> {
 }
 
 describe('paxcheck init --vectors', () => {
+  it('can be written as --template vectors', async () => {
+    const dir = createProject({ 'go.mod': '' });
+    await runCommand('--template', 'vectors', '--dir', dir);
+    expect(existsSync(join(dir, 'paxos-vectors/acceptor.json'))).toBe(true);
+    expect(existsSync(join(dir, 'paxosvectors/vectors_test.go'))).toBe(true);
+  });
+
   it.each(
     sampleOf(2, [
       [

@@ -6,6 +6,10 @@ import { exitCodeOf } from '../../base/exit-code.js';
 export interface HelpPage {
   /** The long flags that `--help` lists. Default: all options. */
   readonly commonOptions?: readonly string[];
+  /** The long flags that `--help-all` lists under each heading. The others come first. */
+  readonly optionGroups?: Readonly<Record<string, readonly string[]>>;
+  /** The long flags that only repeat another option. `--help-all` lists them last. */
+  readonly aliases?: readonly string[];
   /** `--help` shows the first three examples, and `--help-all` shows all of them. */
   readonly examples: readonly (readonly [purpose: string, command: string])[];
   /** Paragraphs that only `--help-all` shows. */
@@ -26,13 +30,29 @@ const newNameOf = (option: Option): string | undefined =>
 const optionTermOf = (option: Option): string =>
   newNameOf(option) === undefined ? option.flags : option.flags.replace(/, --[\w-]+/, '');
 
-function withOldNames(options: readonly Option[]): Option[] {
-  return options.flatMap((option) => {
-    const newName = newNameOf(option);
-    return newName === undefined
-      ? [option]
-      : [option, new Option(option.long!, `Older name of ${newName}`)];
-  });
+const flagOf = (option: Option): string => newNameOf(option) ?? option.long ?? '';
+
+/** Commands share their options, so a heading is set on a copy. */
+const underHeading = (heading: string, option: Option): Option =>
+  (Object.create(option) as Option).helpGroup(`${heading}:`);
+
+function listAllOptions(
+  options: readonly Option[],
+  { optionGroups = {}, aliases = [] }: HelpPage,
+): Option[] {
+  const withFlags = (flags: readonly string[]): Option[] =>
+    flags.flatMap((flag) => options.filter((option) => flagOf(option) === flag));
+  const oldNames = options
+    .filter((option) => newNameOf(option) !== undefined)
+    .map((option) => new Option(option.long!, `Older name of ${flagOf(option)}`));
+  const placedFlags = [...Object.values(optionGroups).flat(), ...aliases];
+  return [
+    ...options.filter((option) => !placedFlags.includes(flagOf(option))),
+    ...Object.entries(optionGroups).flatMap(([heading, flags]) =>
+      withFlags(flags).map((option) => underHeading(heading, option)),
+    ),
+    ...[...withFlags(aliases), ...oldNames].map((option) => underHeading('Aliases', option)),
+  ];
 }
 
 function formatFooter(command: CommandUnknownOpts, page: HelpPage, isComplete: boolean): string {
@@ -59,8 +79,7 @@ function formatFooter(command: CommandUnknownOpts, page: HelpPage, isComplete: b
 export function withHelp<T extends CommandUnknownOpts>(command: T, page: HelpPage): T {
   const { commonOptions } = page;
   let isComplete = false;
-  const isCommon = (option: Option): boolean =>
-    commonOptions?.includes(newNameOf(option) ?? option.long ?? '') ?? true;
+  const isCommon = (option: Option): boolean => commonOptions?.includes(flagOf(option)) ?? true;
   const helpOptions = [
     new Option('-h, --help', 'Show the common options'),
     new Option('--help-all', 'Show all options and more examples'),
@@ -76,7 +95,7 @@ export function withHelp<T extends CommandUnknownOpts>(command: T, page: HelpPag
   command.configureHelp({
     optionTerm: optionTermOf,
     visibleOptions: () => [
-      ...(isComplete ? withOldNames(listedOptions) : listedOptions.filter(isCommon)),
+      ...(isComplete ? listAllOptions(listedOptions, page) : listedOptions.filter(isCommon)),
       ...helpOptions,
     ],
   });

@@ -43,7 +43,7 @@ export const MAELSTROM_DEFAULTS = {
 const FIXED_CLIENTS_TIMEOUT_MS = 1000;
 /** A shorter run has one cluster, because each cluster needs time for its first election. */
 const MIN_SECONDS_FOR_TWO_CLUSTERS = 20;
-const MAX_NODE_COUNT = 25;
+export const MAX_NODE_COUNT = 25;
 const MAX_CONCURRENCY = 10_000;
 const DAY_MS = 86_400_000;
 
