@@ -1,4 +1,4 @@
-// Follows docs/tracing-tutorial.md in empty projects, and runs the generated CI jobs after each commit.
+// Follows the example of docs/guides/trace-your-tests.md in empty projects, and runs the generated CI jobs after each commit.
 // Usage: node conformance/self-tests/package/tracing-tutorial.mjs PACKED.tgz [--write]. With --write, it updates the page's report.
 
 import assert from 'node:assert/strict';
@@ -13,9 +13,9 @@ assert(
   archive !== undefined,
   'Usage: node conformance/self-tests/package/tracing-tutorial.mjs PACKED.tgz [--write]',
 );
-const page = 'docs/tracing-tutorial.md';
+const page = 'docs/guides/trace-your-tests.md';
 const [, projectSection, pythonSection, goSection] = readPage(page).split(
-  /^## (?=1\.|2\.|The same in Go)/m,
+  /^###? (?=1\.|2\.|The same in Go|Set up)/m,
 );
 
 /** The tutorial links to these commands. */
