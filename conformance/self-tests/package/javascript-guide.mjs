@@ -27,10 +27,24 @@ const UNSAVED_VOTE = {
   diff: '-    this.storage?.save(this.state);\n     return { ok: true };\n',
   report: /UNSAFE[^]*restart/,
 };
+const UNSAVED_VOTE_IN_CLUSTER = {
+  ...UNSAVED_VOTE,
+  report: /UNSAFE[^]*promise-reports-highest-vote/,
+};
 const NO_PROMISES = {
   file: 'acceptor.js',
   diff: '   prepare(ballot) {\n+    return { ok: false };\n',
   report: /too many pre-condition failures/,
+};
+const IGNORED_VOTES = {
+  file: 'roles.js',
+  diff: '-value: highest ? highest.value : value };\n+value };\n',
+  report: /UNSAFE[^]*accept-takes-highest-vote/,
+};
+const DECISION_WITHOUT_QUORUM = {
+  file: 'roles.js',
+  diff: '-return voters.size > this.size / 2;\n+return true;\n',
+  report: /UNSAFE[^]*decision-has-quorum/,
 };
 const MISSING_FIELD = {
   file: 'run.ndjson',
@@ -48,6 +62,11 @@ const RECIPES = [
     faults: [{ ...IGNORED_PROMISE, file: 'acceptor.ts' }],
   },
   { heading: 'Test restarts', type: 'commonjs', faults: [UNSAVED_VOTE] },
+  {
+    heading: 'Test all three roles',
+    type: 'module',
+    faults: [IGNORED_VOTES, UNSAVED_VOTE_IN_CLUSTER, DECISION_WITHOUT_QUORUM],
+  },
   { heading: 'Vitest', type: 'module', faults: [IGNORED_PROMISE] },
   { heading: 'Jest', type: 'commonjs', faults: [IGNORED_PROMISE] },
   { heading: 'ts-node', type: 'commonjs', faults: [IGNORED_PROMISE] },
