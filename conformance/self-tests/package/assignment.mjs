@@ -1,4 +1,4 @@
-// Follows docs/guides/assignment.md, and grades solutions with the command in teaching.md.
+// Follows docs/guides/assignment.md, and grades solutions with the commands in teaching.md.
 // Usage: node conformance/self-tests/package/assignment.mjs PACKED.tgz
 
 import assert from 'node:assert/strict';
@@ -19,7 +19,7 @@ const commandsOf = (guide) =>
   );
 
 const [setUp, ...studentCommands] = commandsOf('assignment.md');
-const [gradingCommand] = commandsOf('teaching.md');
+const [gradingCommand, classCommand] = commandsOf('teaching.md');
 const solution = read('assignment/solution.py');
 
 function solutionWith(correct, faulty) {
@@ -84,7 +84,42 @@ function checkGrade(shell, { name, source, failedParts, rule, reports = [] }) {
   assert.deepEqual(actualParts, new Set(failedParts), `${name}:\n${output}`);
   assert.doesNotMatch(output, /Undeclared ability|let the adapter|colocated|\d ended|leader-3\//);
   for (const report of reports) assert.match(output, report);
-  if (rule !== undefined) assert(output.includes(`[${rule}]`), `${name}:\n${output}`);
+  if (rule === undefined) return;
+  assert(output.includes(`[${rule}]`), `${name}:\n${output}`);
+  assert.match(output, new RegExp(`^FAILED .*Violates .*${rule}`, 'm'));
+}
+
+/** The first three have a faulty leader. The rows follow from the guide's table of points. */
+const CLASS = [
+  {
+    source: solutionWith('max(reported', 'min(reported'),
+    row: /^25,pass,pass,fail,unsafe,.*accept-takes-highest-vote/,
+  },
+  {
+    source: solutionWith(
+      'self.highest_refusal = max(self.highest_refusal, promised)',
+      '{}[sender]',
+    ),
+    row: /^35,pass,pass,fail,error,.*KeyError/,
+  },
+  {
+    source: solutionWith('[] if self.request is None else self.prepare()', '[]'),
+    row: /^45,pass,pass,fail,deviates,.*no request/,
+  },
+  { source: '', row: /^0,fail,fail,fail,error,/ },
+  { source: solution, row: /^80,pass,pass,pass,conforms,/ },
+];
+
+function checkClassTable(shell) {
+  const folder = join(shell.folder, '../submissions');
+  mkdirSync(folder);
+  for (const [index, { source }] of CLASS.entries())
+    writeFileSync(join(folder, `${index}.py`), source);
+  shell.run(classCommand);
+  const table = readFileSync(join(shell.folder, 'grades.csv'), 'utf8');
+  const rows = [...table.matchAll(/^\.\.\/submissions\/\d\.py,(.*)$/gm)];
+  assert.equal(rows.length, CLASS.length, table);
+  for (const [index, { row }] of CLASS.entries()) assert.match(rows[index][1], row);
 }
 
 const shell = new UserShell(newFolder());
@@ -97,6 +132,7 @@ assert(existsSync(join(shell.folder, 'paxos.py')), "A second set-up must keep th
 
 runIfInstalled('the assignment', 'python3 -m pytest --version', () => {
   for (const submission of SUBMISSIONS) checkGrade(shell, submission);
+  checkClassTable(shell);
   writeFileSync(join(shell.folder, 'paxos.py'), solution);
   // Grading has just run the slow cluster test on the solution.
   for (const command of studentCommands)

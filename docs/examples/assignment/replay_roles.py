@@ -133,7 +133,8 @@ class Replay:
             _case_code, steps = failure.text.split("\n", 1)
             reports.append(steps + prints_of(failure, results))
         if failures:
-            headline = f"{len(failures)} failed. The first failure of each rule:"
+            rules = ", ".join(failure.rule for failure in first_of_each_rule(failures))
+            headline = f"Violates {rules} ({len(failures)} failed). The first of each:"
             fail("\n\n".join([headline, *reports]))
         if all(result.status != "completed" for result, _ in results):
             fail("paxos.py completed no case.")
