@@ -14,7 +14,7 @@ import {
 import { isSafetySeverity, ruleNamed } from '../../../model/rules/rules.js';
 import { allowsSubstitute } from '../../../model/rules/substitute-reports.js';
 import type { Vote } from '../../../model/types.js';
-import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import type { BallotToken, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
 import { type CheckerContext, isComplete, valuesProposedIn } from '../rules/context.js';
 import { compactedBy, forgetsVote, isForgettable } from '../rules/forgotten-votes.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
@@ -62,54 +62,8 @@ export function isEventEnabled(
 ): boolean {
   const { symbols, state } = checker;
   switch (event.kind) {
-    case 'promise': {
-      if (event.floor !== undefined)
-        return (
-          !isComplete(checker, 'accepted') ||
-          mayOmitSlot(state, symbols.acceptors.indexOf(event.at))
-        );
-      // The leaders' decisions may still come. Otherwise the promise itself is the violation.
-      if (
-        scope === 'all' &&
-        forgetsVote(checker, event) &&
-        !isForgettable(checker, compactedBy(event), event)
-      )
-        return false;
-      const hasPrepare =
-        !IS_IN_SCOPE[scope]('promise-has-prepare') ||
-        !isComplete(checker, 'prepare') ||
-        allows(promiseHasPrepare, {
-          ballot: symbols.rankOf(event.ballot),
-          prepares: state.prepares,
-        }) ||
-        isLeader(openedByPromise(checker, event), isWrite);
-      if (olderSubstitutes(checker, event).some(({ isProposed }) => !isProposed)) return false;
-      const substitute = neededSubstitute(checker, event);
-      if (substitute !== undefined && allowsSubstitute(substitute)) return hasPrepare;
-      // A vote that a crash left unlogged appears only in this promise's report, so the promise
-      // must wait for that vote's proposal.
-      const acceptor = symbols.acceptors.indexOf(event.at);
-      const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
-      const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
-      const awaitsSubstitute =
-        substitute !== undefined &&
-        chosenReports.length === 0 &&
-        allowsSubstitute(assumingChoice(checker, substitute));
-      return (
-        hasPrepare &&
-        !awaitsSubstitute &&
-        chosenReports.every(({ value }) => isDecisionEnabled(checker, { value })) &&
-        areVotesEnabled(
-          checker,
-          event.at,
-          translateVotes(symbols, votes).filter((vote) =>
-            mayBeUnloggedVote(checker, acceptor, vote),
-          ),
-          scope,
-          isWrite,
-        )
-      );
-    }
+    case 'promise':
+      return isPromiseEnabled(checker, event, scope, isWrite);
     case 'accept':
       return isProposalJustified(checker, translateVote(checker, event), event, IS_IN_SCOPE[scope]);
     case 'accepted': {
@@ -138,21 +92,21 @@ export function isEventEnabled(
     }
     case 'nack': {
       const ballot = symbols.rankOf(event.ballot);
-      return (
-        !IS_IN_SCOPE[scope]('needless-refusal') ||
-        !isComplete(checker, event.of) ||
-        (event.of === 'prepare'
-          ? state.prepares.includes(ballot)
-          : valuesProposedIn(checker, ballot).length > 0)
-      );
+      const needsRequest = IS_IN_SCOPE[scope]('needless-refusal') && isComplete(checker, event.of);
+      if (!needsRequest) return true;
+      return event.of === 'prepare'
+        ? state.prepares.includes(ballot)
+        : valuesProposedIn(checker, ballot).length > 0;
     }
     case 'chosen':
     case 'decided':
       return isDecisionEnabled(checker, event);
-    case 'applied':
-      return isComplete(checker, 'accepted') || !isComplete(checker, 'decided')
-        ? isDecisionEnabled(checker, { value: event.value })
-        : state.chosenOrDecided.includes(symbols.valueOf(event.value));
+    case 'applied': {
+      const hasOnlyDecisions = !isComplete(checker, 'accepted') && isComplete(checker, 'decided');
+      return hasOnlyDecisions
+        ? state.chosenOrDecided.includes(symbols.valueOf(event.value))
+        : isDecisionEnabled(checker, { value: event.value });
+    }
     case 'returned':
       if (isBareReply(checker, event))
         return !isComplete(checker, 'accepted') || state.chosen.length > 0;
@@ -162,6 +116,49 @@ export function isEventEnabled(
     default:
       return true;
   }
+}
+
+function isPromiseEnabled(
+  checker: CheckerContext,
+  event: PromiseEvent,
+  scope: RuleScope,
+  isWrite: boolean,
+): boolean {
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  if (event.floor !== undefined)
+    return !isComplete(checker, 'accepted') || mayOmitSlot(state, acceptor);
+  // The leaders' decisions may still come. Otherwise the promise itself is the violation.
+  const awaitsLeadersDecisions =
+    scope === 'all' &&
+    forgetsVote(checker, event) &&
+    !isForgettable(checker, compactedBy(event), event);
+  if (awaitsLeadersDecisions) return false;
+  const needsPrepare = IS_IN_SCOPE[scope]('promise-has-prepare') && isComplete(checker, 'prepare');
+  const awaitsPrepare =
+    needsPrepare &&
+    !allows(promiseHasPrepare, {
+      ballot: symbols.rankOf(event.ballot),
+      prepares: state.prepares,
+    }) &&
+    !isLeader(openedByPromise(checker, event), isWrite);
+  if (olderSubstitutes(checker, event).some(({ isProposed }) => !isProposed)) return false;
+  const substitute = neededSubstitute(checker, event);
+  if (substitute !== undefined && allowsSubstitute(substitute)) return !awaitsPrepare;
+  const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
+  const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
+  const awaitsSubstitute =
+    substitute !== undefined &&
+    chosenReports.length === 0 &&
+    allowsSubstitute(assumingChoice(checker, substitute));
+  if (awaitsPrepare || awaitsSubstitute) return false;
+  if (!chosenReports.every(({ value }) => isDecisionEnabled(checker, { value }))) return false;
+  // A vote that a crash left unlogged appears only in this promise's report, so the promise
+  // must wait for that vote's proposal.
+  const unloggedVotes = translateVotes(symbols, votes).filter((vote) =>
+    mayBeUnloggedVote(checker, acceptor, vote),
+  );
+  return areVotesEnabled(checker, event.at, unloggedVotes, scope, isWrite);
 }
 
 /**
@@ -226,10 +223,12 @@ function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boole
   // Reject an unchosen value early. This test is faster than the `decisionHasQuorum` rule below,
   // which also checks the ballot and the voters.
   if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
+  // A request that will never come was already missed when the value was first chosen or decided.
+  const isRequestSettled = (): boolean =>
+    state.chosenOrDecided.includes(value) && symbols.isProposedLater?.(value) !== true;
   const isRequested =
     !isComplete(checker, 'propose') ||
-    // A request that will never come was already missed when the value was first chosen or decided.
-    (state.chosenOrDecided.includes(value) && symbols.isProposedLater?.(value) !== true) ||
+    isRequestSettled() ||
     allows(validity, {
       value,
       proposed: [...state.requestedValues, ...(symbols.proposed?.(value) ?? [])],

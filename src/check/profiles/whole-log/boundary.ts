@@ -73,11 +73,11 @@ export class Boundary {
   /** Like `lastEntryAt`, but allows for a first vote that understates the node's replicated log. */
   mayHaveHeld(node: string, entry: number): boolean {
     if (entry <= this.lastEntryAt(node)) return true;
-    return (
-      this.startsSeparately(node) &&
-      entry <= (this.firstVotedLengths.get(node) ?? 0) + MAX_ACKNOWLEDGEMENT_LAG_ENTRIES &&
-      entry <= (this.firstStatedLengths.get(node) ?? Infinity)
-    );
+    if (!this.startsSeparately(node)) return false;
+    const isNearFirstVote =
+      entry <= (this.firstVotedLengths.get(node) ?? 0) + MAX_ACKNOWLEDGEMENT_LAG_ENTRIES;
+    const isWithinStatedLog = entry <= (this.firstStatedLengths.get(node) ?? Infinity);
+    return isNearFirstVote && isWithinStatedLog;
   }
 
   /** Returns false if the node's trace begins in a lower ballot. */
@@ -141,15 +141,15 @@ export class Boundary {
       const { ballot, log = chosen.log } = ballots.stateOf(symbols.rankOf(event.ballot));
       if (length <= this.lastEntry)
         return event.kind === 'accepted' ? this.doubtfulTailOf(event.at, log) : 0;
-      return !this.isDeclared && this.mayLackProposals(ballot) ? length : 0;
+      const mayBeProposedEarlier = !this.isDeclared && this.mayLackProposals(ballot);
+      return mayBeProposedEarlier ? length : 0;
     }
     const isReceived = event.kind === 'snapshot' && isInstalled(event, symbols.header) !== false;
     if (length <= this.lastEntry) return isReceived ? this.doubtfulTailOf(event.at, chosen.log) : 0;
-    const mayBeChosenEarlier =
-      this.firstWholeBallot === Infinity &&
-      !this.isDeclared &&
-      this.blindSpots.isTotalOrder &&
-      (isReceived || this.logOf(event.at).length <= this.lastEntry);
+    const mayLackChoices =
+      this.firstWholeBallot === Infinity && !this.isDeclared && this.blindSpots.isTotalOrder;
+    if (!mayLackChoices) return 0;
+    const mayBeChosenEarlier = isReceived || this.logOf(event.at).length <= this.lastEntry;
     return mayBeChosenEarlier ? length : 0;
   }
 
@@ -160,7 +160,8 @@ export class Boundary {
   private doubtfulTailOf(node: string, source: SharedLog): number {
     const log = this.logOf(node);
     const sharedLength = commonPrefixLength(...toComparableLogs(log, source));
-    return this.lastEntry === 0 || sharedLength > this.lastEntry ? 0 : log.length;
+    const sharesOnlyGuesses = this.lastEntry !== 0 && sharedLength <= this.lastEntry;
+    return sharesOnlyGuesses ? log.length : 0;
   }
 
   /** Returns true for a leader's first logged `accept`, if the trace does not show its earlier log. */
@@ -170,13 +171,18 @@ export class Boundary {
     if (ballotState.firstAcceptLine !== undefined || this.isDeclared) return false;
     const adoptedEnd = statedAdoptionOf(this.checkerState, event, ballotState);
     const showsElection = ballotState.promises.has(`${event.at} ${event.at}`);
-    if (adoptedEnd !== undefined && showsElection)
-      return adoptedEnd.length > this.lastEntry && this.mayLackProposals(adoptedEnd.ballot);
+    if (adoptedEnd !== undefined && showsElection) {
+      const adoptsBeyondBoundary = adoptedEnd.length > this.lastEntry;
+      return adoptsBeyondBoundary && this.mayLackProposals(adoptedEnd.ballot);
+    }
     // A member that joins a fresh instance reports no log, but its entries all have logged proposals.
     const isLoggedFromStart = this.lastEntry === 0 && this.blindSpots.start.ofTrace.kind !== 'cut';
-    if (showsElection && isLoggedFromStart && membership.activation === 'stop-sign') return false;
+    const mayJoinFreshInstance =
+      showsElection && isLoggedFromStart && membership.activation === 'stop-sign';
+    if (mayJoinFreshInstance) return false;
+    const hasOnlyEarlierEntries = this.logOf(event.at).length <= this.lastEntryAt(event.at);
     return (
-      this.logOf(event.at).length <= this.lastEntryAt(event.at) &&
+      hasOnlyEarlierEntries &&
       (this.startsSeparately(event.at) || this.mayLackProposals(ballotState.ballot))
     );
   }

@@ -91,8 +91,10 @@ export class ModelDialect implements TraceDialect {
       (member) => isMessage(member) && !isText(member) && !/^(?:null|<)/.test(member.rawValue),
     );
     if (hasPayload && members.some(isPeer)) this.example ??= record;
-    else if (isLogged(record) ? !isStateEvent(record, members) : !members.some(isKind))
-      return undefined;
+    else {
+      const isClearEvent = isLogged(record) ? isStateEvent(record, members) : members.some(isKind);
+      if (!isClearEvent) return undefined;
+    }
     return this.toEventLine(record, members);
   }
 
@@ -120,8 +122,9 @@ export class ModelDialect implements TraceDialect {
       (member) => isStructured(member) && isNear(member.name, ['message', 'msg']),
     )?.rawValue;
     const isCut = payload !== undefined && /\{["']/.test(payload) && !isJson(payload);
+    const isMisnamed = payload !== undefined && namesNode && isJson(payload);
     // A message that is cut off or misnamed: {"level":"info","to":"a1","mesage":{"ballot":1}}
-    if (isCut || (payload !== undefined && namesNode && isJson(payload))) return true;
+    if (isCut || isMisnamed) return true;
     // No field that makes an event: {"level":"info","node":"a1","msg":"listening"}
     if (!members.some(isKind)) return false;
     const label = example && labelOf(example);
@@ -130,13 +133,14 @@ export class ModelDialect implements TraceDialect {
     const hasNoText =
       (labelOf(record) === undefined || members.every(({ name }) => FIELDS.has(name))) &&
       members.every((member) => FIELDS.has(member.name) || isLoggerField(member));
+    const standsAlone = record.isWholeLine || (namesNode && record.json !== undefined);
     // No text, whereas an ordinary record says what it is about: {"level":"info","to":"a1"}
-    if (hasNoText && (record.isWholeLine || (namesNode && record.json !== undefined))) return true;
+    if (hasNoText && standsAlone) return true;
     // A text in `message` is the logger's if events are nested in its records, or have a label too.
-    const isLoggerText =
+    const lacksExamplesLabel =
       example !== undefined &&
-      (isOutsideEvents ||
-        example.members.filter(mayBeLabel).length > record.members.filter(mayBeLabel).length);
+      example.members.filter(mayBeLabel).length > record.members.filter(mayBeLabel).length;
+    const isLoggerText = isOutsideEvents || lacksExamplesLabel;
     // A text that is sent to or from a node: INFO node=p1 to=a1 message=ping
     return (
       !isLoggerText &&
@@ -148,9 +152,9 @@ export class ModelDialect implements TraceDialect {
   /** True for a logger's own fields, in a file whose events are JSON objects within its records. */
   private isOutsideEvents({ isWholeLine, json }: LogRecord): boolean {
     const { example } = this;
-    return (
-      example?.json !== undefined && (json === undefined || (isWholeLine && !example.isWholeLine))
-    );
+    if (example?.json === undefined) return false;
+    const isEnclosingObject = isWholeLine && !example.isWholeLine;
+    return json === undefined || isEnclosingObject;
   }
 
   private namesNode(member: RawMember): boolean {
@@ -210,9 +214,8 @@ function fieldsOf(record: LogRecord): Members {
   let members = record.members
     .map((member) => {
       const name = fieldNameOf(member.name);
-      return name === 'message' || (FIELDS.has(name) && !keys.has(name))
-        ? { ...member, name }
-        : member;
+      const isFreeFieldName = FIELDS.has(name) && !keys.has(name);
+      return name === 'message' || isFreeFieldName ? { ...member, name } : member;
     })
     .filter((member) => !isUnset(member));
   if (record.json === undefined)
@@ -243,7 +246,7 @@ function withDecodedData(member: RawMember, { isWholeLine }: LogRecord): RawMemb
     ? decodeJsonString(member.rawValue)
     : undefined;
   if (text === undefined) return member;
-  const isStructure =
-    text.endsWith('[object Object]') || (!isWholeLine && /^(?:\[[[{"]|(?:\w+ )?\{)/.test(text));
+  const opensStructure = !isWholeLine && /^(?:\[[[{"]|(?:\w+ )?\{)/.test(text);
+  const isStructure = opensStructure || text.endsWith('[object Object]');
   return isStructure ? { ...member, rawValue: text } : member;
 }
