@@ -14,7 +14,7 @@ import { extractFacts } from './diagnosis/explain/facts.js';
 import { findExplanation, needsExplanationSearch } from './diagnosis/explain/find-explanation.js';
 import { linearize } from './ordering/linearize.js';
 import { compileTrace } from './rules/compile.js';
-import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
+import { contradictionFinding, firstContradiction } from './single-decree/unexplained-event.js';
 import { hasExplanation } from './testing/brute-force.js';
 import { MAX_EXPLANATION_STEPS } from './types/result.js';
 

@@ -13,7 +13,7 @@ import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { linearize } from '../../ordering/linearize.js';
 import { compileTrace } from '../../rules/compile.js';
 import { shrink } from '../../shrink.js';
-import { isContradiction } from '../../single-decree/hidden-events.js';
+import { isContradiction } from '../../single-decree/unexplained-event.js';
 import { check } from '../../testing/harness.js';
 import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
 import { findViolations } from '../contradiction.js';

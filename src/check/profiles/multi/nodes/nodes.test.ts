@@ -18,7 +18,7 @@ import { findViolations } from '../../../diagnosis/contradiction.js';
 import { linearize } from '../../../ordering/linearize.js';
 import type { CheckOptions } from '../../../pipeline.js';
 import { compileTrace } from '../../../rules/compile.js';
-import { isContradiction } from '../../../single-decree/hidden-events.js';
+import { isContradiction } from '../../../single-decree/unexplained-event.js';
 import { check, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';

@@ -10,7 +10,7 @@ import { findViolations } from '../../../diagnosis/contradiction.js';
 import { type ReadTrace, createCheckingConsumer } from '../../../read.js';
 import { compileTrace } from '../../../rules/compile.js';
 import { shrink } from '../../../shrink.js';
-import { isContradiction } from '../../../single-decree/hidden-events.js';
+import { isContradiction } from '../../../single-decree/unexplained-event.js';
 import { check, finishAll } from '../../../testing/harness.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 import { SlotProjector } from '../slots/slot-traces.js';
