@@ -13,8 +13,9 @@ import {
   type CandidateRun,
   conflictWith,
 } from './candidate-run.js';
-import { type LoggedPromise, decisionsThatWaivePhase1 } from './facts.js';
+import type { LoggedPromise } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
+import { decisionsThatWaivePhase1 } from './phase1-waivers.js';
 
 /**
  * One alternative in the backtracking search. Calling the function applies the alternative and tags
