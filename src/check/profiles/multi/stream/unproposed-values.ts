@@ -3,6 +3,7 @@
 import type { ProposedValues } from '../../../service/slotless-values.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { SlotStateCache } from '../slots/state-cache.js';
+import { decodeStateId, holdsState } from '../slots/state-code.js';
 
 /**
  * Yields the slots in which a leader proposed a value that no client proposed. Chosen and decided
@@ -14,9 +15,10 @@ export function* slotsWithUnproposedValues(
   { wasProposed }: ProposedValues,
 ): Generator<number> {
   for (const slot of pages.slots()) {
-    const stateId = pages.stateOf(slot);
-    if (stateId <= 0) continue;
-    const { accepts, chosenOrDecided, requestedValues } = stateCache.stateById(stateId - 1).state;
+    const stateCode = pages.stateOf(slot);
+    if (!holdsState(stateCode)) continue;
+    const { state } = stateCache.stateById(decodeStateId(stateCode));
+    const { accepts, chosenOrDecided, requestedValues } = state;
     if (
       !accepts.every(
         ({ value }) =>
