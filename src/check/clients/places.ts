@@ -50,7 +50,11 @@ const MAX_UNKNOWN_RUNS = 1024;
 
 export class RequestPlaces {
   private readonly values: RecentMap<string, ValuePlaces>;
-  /** In the order of their lines. */
+  /**
+   * The chosen slots that may hold a request which `slotsOf` does not return, in the order of their
+   * lines. A slot may have become known since; that is noticed only once it is the last one.
+   * The only question asked of the list is at which line the latest unknown slot was chosen.
+   */
   private unknownRuns: UnknownRun[] = [];
 
   constructor(
@@ -80,7 +84,9 @@ export class RequestPlaces {
   /** Records chosen slots whose requests the trace may show later, or never. */
   recordEntries(first: number, last: number, line: number): void {
     if (this.unknownRuns.push({ first, last, line }) < 2 * MAX_UNKNOWN_RUNS) return;
-    // Only the latest unknown slot matters, and the others are kept in case it becomes known.
+    // Compacting preserves the line of the latest unknown slot. The newer half stays, in case that
+    // slot becomes known, and so does the last unknown run of the older half. The runs before that
+    // one are forgotten, so they count as known if all the later ones become known.
     const [older, latest] = [
       this.unknownRuns.slice(0, MAX_UNKNOWN_RUNS),
       this.unknownRuns.slice(MAX_UNKNOWN_RUNS),
@@ -142,13 +148,19 @@ export class RequestPlaces {
     return [...this.facts.slotsListing(op), ...unlistedSlots];
   }
 
+  /** Returns the slots that hold a reply's request, except those in which it was only skipped. */
+  unskippedSlotsOf(request: Request | undefined, op: string | undefined): number[] {
+    const slots = request === undefined ? this.facts.slotsListing(op ?? '') : this.slotsOf(request);
+    return slots.filter((slot) => !this.isSkippedIn(slot, op));
+  }
+
   /** Returns true if the slot was known to be chosen before this line. */
   isChosenBefore(slot: number, line: number): boolean {
     return (this.facts.contentOf(slot)?.source?.line ?? Infinity) < line;
   }
 
   /** Returns true if replicas skipped the request in the slot, and none executed it there. */
-  isSkippedIn(slot: number, op: string | undefined): boolean {
+  private isSkippedIn(slot: number, op: string | undefined): boolean {
     return op !== undefined && this.facts.contentOf(slot)?.commands?.reached.get(op) === false;
   }
 }

@@ -7,8 +7,8 @@
 import { allows } from '../../../model/guard.js';
 import { writeFollowsReply } from '../../../model/rules/client-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import type { PassedOverLines } from '../evidence/passed-over.js';
 import type { PassOverReason } from '../evidence/types.js';
+import type { Monitor } from './monitor.js';
 import { type RequestPlaces, recentRequestsIn } from './places.js';
 import type { Reply } from './replies.js';
 import type { Request, RequestTable, Start } from './requests.js';
@@ -32,14 +32,6 @@ interface Suspect {
   readonly overtaken: readonly Acknowledgement[];
   /** The number of requests and replies before the suspicion arose. */
   readonly eventCount: number;
-}
-
-interface Monitor {
-  readonly passedOver: PassedOverLines;
-  /** Returns true if replicas log their commands, so that a chosen request may yet be skipped. */
-  readonly logsCommands: () => boolean;
-  /** Called whenever an event may have introduced a violation. */
-  readonly onSuspicion: () => void;
 }
 
 /** One reply is enough to blame a suspect, unless that reply was for a duplicate. */
@@ -244,9 +236,7 @@ export class WriteOrder {
     const executionSlot =
       op === undefined ? undefined : places.facts.commands().executionSlotOf(op);
     if (executionSlot !== undefined) return Math.min(slot, executionSlot);
-    const slots =
-      request === undefined ? places.facts.slotsListing(op ?? '') : places.slotsOf(request);
-    return Math.min(slot, ...slots.filter((each) => !places.isSkippedIn(each, op)));
+    return Math.min(slot, ...places.unskippedSlotsOf(request, op));
   }
 
   /** Returns true if the slot may hold another request with the same value. */
