@@ -11,7 +11,19 @@ import type { ClusterProperty } from '../properties.js';
 import { withProof, withViolation } from '../sets/outcome.js';
 import { Pursuit } from '../sets/pursuit.js';
 import { Turns } from '../sets/turns.js';
+import type { DeadMessages } from './dead-messages.js';
 import { markDetour } from './unreduced-run.js';
+
+/**
+ * What successive passes share. All of it rests on the model's memoized answers, so it is replaced
+ * as a whole once a dropped message has misled the model.
+ */
+interface Attempt<S, A> {
+  readonly frontier: NodeFrontier<unknown, unknown>;
+  readonly deadMessages: DeadMessages;
+  readonly turns: Turns;
+  readonly pursuit: Pursuit<S, A>;
+}
 
 /**
  * The protocol must have no `obstacleToReduction`. Returns undefined if the search has merged
@@ -26,38 +38,42 @@ export function* searchInPasses<S, A>(
   const { nodes } = cluster;
   // The inbox of a node that cannot receive exists to be read, perhaps only by a recovery.
   const keepsInbox = nodes.map(({ receive }) => receive === undefined);
-  const newFrontier = (): NodeFrontier<unknown, unknown> => {
-    const created = createFrontier();
-    if (created instanceof NodeFrontier) return created;
-    throw new Error('Only the frontier of a node model can drop messages.');
+  const newAttempt = (): Attempt<S, A> => {
+    const frontier = createFrontier();
+    if (!(frontier instanceof NodeFrontier))
+      throw new Error('Only the frontier of a node model can drop messages.');
+    return {
+      frontier,
+      deadMessages: frontier.dropDeadMessages(keepsInbox),
+      turns: new Turns(
+        cluster,
+        protocol.properties as readonly ClusterProperty[],
+        frontier,
+        options,
+      ),
+      pursuit: new Pursuit<S, A>(protocol, options, searchInPasses),
+    };
   };
-  let frontier = newFrontier();
-  let deadMessages = frontier.dropDeadMessages(keepsInbox);
+  let attempt = newAttempt();
   const passOptions: GeneralSearchOptions = {
     ...options,
     helpers: undefined,
     heapBytesAtStart: options.heap?.usedBytes(),
     progress(progress) {
-      const { result } = turns;
+      const { result } = attempt.turns;
       const isViolated = result?.kind === 'violation';
       options.progress?.(isViolated ? { ...progress, violated: result.violated } : progress);
     },
     onFailure(stepIndices) {
+      const { frontier } = attempt;
       if (!frontier.isRefuted) options.onFailure?.(frontier.protocolStepsOf(stepIndices));
     },
   };
-  const newTurns = (): Turns =>
-    new Turns(cluster, protocol.properties as readonly ClusterProperty[], frontier, options);
-  let turns = newTurns();
-  const newPursuit = (): Pursuit<S, A> => new Pursuit<S, A>(protocol, options, searchInPasses);
-  let pursuit = newPursuit();
   for (let passes = 1; ; passes++) {
-    const outcome = yield* runPass(protocol, frontier, turns, pursuit, passOptions);
+    const { frontier, deadMessages, turns, pursuit } = attempt;
+    const outcome = yield* runPass(protocol, attempt, passOptions);
     if (deadMessages.hasMisledModel) {
-      frontier = newFrontier();
-      deadMessages = frontier.dropDeadMessages(keepsInbox);
-      turns = newTurns();
-      pursuit = newPursuit();
+      attempt = newAttempt();
     } else if (outcome === undefined) {
       frontier.startNextPass();
     } else {
@@ -88,9 +104,7 @@ export function* searchInPasses<S, A>(
 /** Returns undefined if the pass must be repeated. */
 function* runPass<S, A>(
   protocol: Protocol<S, A>,
-  frontier: Frontier,
-  turns: Turns,
-  pursuit: Pursuit<S, A>,
+  { frontier, turns, pursuit }: Attempt<S, A>,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A> | undefined> {
   try {
@@ -101,11 +115,11 @@ function* runPass<S, A>(
     if (hasRun || result?.kind === 'proof') return yield* search.conclude();
     const limit = yield* search.explore();
     // Each pass may visit `maxStates`, but all share the time and the memory.
-    if (frontier.isRefuted === true && (limit === null || limit === 'states')) return undefined;
+    if (frontier.isRefuted && (limit === null || limit === 'states')) return undefined;
     return yield* search.conclude();
   } catch (error) {
     // A refuted pass checks no property, so the search may be meant to end before this error.
-    if (frontier.isRefuted === true && !isFatal(error)) return undefined;
+    if (frontier.isRefuted && !isFatal(error)) return undefined;
     throw error;
   }
 }
