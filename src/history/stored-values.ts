@@ -1,15 +1,11 @@
 /** Some systems store a value in another form than the request's, such as with a revision. */
 
-import { canonicalJson } from '../trace/wire/values.js';
+import { canonicalJson, scalarsIn } from '../trace/wire/values.js';
 import type { Operation } from './operations.js';
 
-const scalarsOf = (value: unknown): string[] =>
-  typeof value === 'object' && value !== null
-    ? Object.values(value).flatMap(scalarsOf)
-    : [String(value)];
-
 function repeatsRequest({ value, repliedValue = [] }: Operation): boolean {
-  const [requested, replied] = [scalarsOf(value), new Set(scalarsOf(repliedValue))];
+  const requested = scalarsIn(value).map(String);
+  const replied = new Set(scalarsIn(repliedValue).map(String));
   return requested.length > 0 && requested.every((scalar) => replied.has(scalar));
 }
 

@@ -32,3 +32,7 @@ export function canonicalJson(value: unknown): string {
 /** Most strings need no escapes, and testing for that is faster than JSON.stringify. */
 const quote = (text: string): string =>
   /[^ !#-[\]-\ud7ff]/.test(text) ? JSON.stringify(text) : `"${text}"`;
+
+/** Lists the scalars in a value, at any depth and without the keys of objects. */
+export const scalarsIn = (value: unknown): unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value).flatMap(scalarsIn) : [value];
