@@ -38,7 +38,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   init: {
     group: GROUPS.start,
-    summary: 'Add a test, test vectors or a trace logger to your project',
+    summary: 'Add a test of an acceptor, program or cluster, vectors or a logger',
     load: async () => (await import('./init/init.js')).initCommand(),
   },
   check: {
