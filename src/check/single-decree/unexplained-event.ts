@@ -131,15 +131,25 @@ export function contradictionFinding(
     maxSteps,
   );
   const rule = identifyViolatedRule(compiledTrace, contradictingEvents, offendingEvent, maxSteps);
+  return findingAt(offendingEvent, rule, contradictingEvents, compiledTrace, kinds);
+}
+
+function findingAt(
+  { line, event }: TracedEvent,
+  rule: string,
+  causes: readonly TracedEvent[],
+  compiledTrace: CompiledTrace,
+  kinds: readonly string[],
+): Finding {
   return {
-    line: offendingEvent.line,
+    line,
     rule,
     severity: ruleNamed(rule).severity,
-    at: offendingEvent.event.at,
+    at: event.at,
     blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiledTrace.names),
     expected: EXPECTED_BY_RULE[rule]!,
-    got: describeEvent(compiledTrace, offendingEvent.event),
-    because: contradictingEvents.map(({ line }) => line),
+    got: describeEvent(compiledTrace, event),
+    because: causes.map((cause) => cause.line),
   };
 }
 
@@ -165,18 +175,7 @@ export function refutedDecisionOf(
     );
   const others = cited.filter((entry) => entry !== decision);
   if (decision === undefined || others.some(followsRestart)) return undefined;
-  const rule = 'decision-has-quorum';
-  return {
-    ...finding,
-    line: decision.line,
-    rule,
-    severity: ruleNamed(rule).severity,
-    at: decision.event.at,
-    blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiledTrace.names),
-    expected: EXPECTED_BY_RULE[rule]!,
-    got: describeEvent(compiledTrace, decision.event),
-    because: others.map(({ line }) => line),
-  };
+  return findingAt(decision, 'decision-has-quorum', others, compiledTrace, kinds);
 }
 
 const EXPECTED_BY_RULE: Readonly<Record<string, string>> = {
