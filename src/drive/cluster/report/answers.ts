@@ -54,7 +54,7 @@ function answerSafety(report: ClusterReport): string {
   if (reached.isStore) return answerForStore(report);
   if (!tested) return 'not tested, because no node reported a decision';
   const limit = comparesOnlyDecisions(rules) ? '; only decisions were compared' : '';
-  if (replay !== undefined) return `the nodes agreed in this schedule${limit}`;
+  if (replay !== undefined) return `no two nodes disagreed in this schedule${limit}`;
   if (reached.simulatedRuns === 0) return NO_SEARCH;
   const doubt = report.shortfall === undefined ? '' : TOO_LITTLE;
   return `the nodes agreed in ${plural(reached.simulatedRuns, 'run')} with ${describeFaults(report)}${doubt}${limit}`;
