@@ -75,7 +75,7 @@ describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
     await expect(digests).toMatchFileSnapshot(`searched-runs/${name}.txt`);
   });
 
-  test.each([3, 4, 5])('keeps the runs of version %i', { tags: 'long' }, async (version) => {
+  test.each([3, 4, 5, 6])('keeps the runs of version %i', { tags: 'long' }, async (version) => {
     const kinds = version < 5 ? KINDS : [...KINDS, BALLOTS_KIND];
     const runs = [...numbers(kinds, [0, 3]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
     const digests = await digestsOf(
