@@ -6,7 +6,7 @@ import { readHost } from './host-files.js';
 
 /** Each host's version and digest in the last release. */
 const RELEASED: [language: string, version: number, digest: string][] = [
-  ['go', 9, '45c526857763'],
+  ['go', 10, 'ba1162087dc1'],
   ['java', 9, 'c146b4b23395'],
   ['javascript', 9, '5b97e239bb28'],
   ['python', 9, '502977bbb7ee'],
