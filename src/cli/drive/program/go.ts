@@ -2,14 +2,13 @@
 
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { DriverError, createBuildFolder } from '../../../drive/drive.js';
+import { DriverError, createBuildFolder, runTool } from '../../../drive/drive.js';
 import { packagePath } from '../../terminal/shipped.js';
 import {
   type PreparedProgram,
   type ProgramLanguage,
   buildError,
   projectOf,
-  runTool,
   whileBuilding,
 } from './language.js';
 

@@ -1,10 +1,8 @@
-/** What `--program` needs to know of a language, and how it runs that language's tools. */
+/** What `--program` needs to know of a language, and how it reports a build. */
 
-import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { dirname, sep } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { DriverError, startProcessGroup } from '../../../drive/drive.js';
+import { DriverError } from '../../../drive/drive.js';
 
 export interface PreparedProgram {
   readonly command: readonly string[];
@@ -26,24 +24,6 @@ export const MAX_ADAPTER_BYTES = 10_000_000;
 export function projectOf(adapter: string): string {
   const current = realpathSync('.');
   return adapter.startsWith(current + sep) ? current : dirname(adapter);
-}
-
-interface ToolResult {
-  readonly hasSucceeded: boolean;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** Runs a tool in a process group that ends with paxcheck. `advice` says how to install it. */
-export async function runTool(command: readonly string[], advice: string): Promise<ToolResult> {
-  const { child } = startProcessGroup(command, 'tool');
-  const output = Promise.all([text(child.stdout), text(child.stderr)]);
-  try {
-    const [[stdout, stderr]] = await Promise.all([output, once(child, 'exit')]);
-    return { hasSucceeded: child.exitCode === 0, stdout, stderr };
-  } catch {
-    throw new DriverError('ADAPTER_NOT_FOUND', `Cannot run ${command[0]!}`, {}, advice);
-  }
 }
 
 const PROGRESS_INTERVAL_MS = 500;

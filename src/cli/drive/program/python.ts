@@ -1,8 +1,8 @@
 /** Runs a Python program's adapter with the `python3` that is on the path. */
 
-import { DriverError } from '../../../drive/drive.js';
+import { DriverError, runTool } from '../../../drive/drive.js';
 import { packagePath } from '../../terminal/shipped.js';
-import { type ProgramLanguage, runTool } from './language.js';
+import type { ProgramLanguage } from './language.js';
 
 const ADVICE =
   'Put Python 3.9 or later on the path as python3, or activate its virtual environment.';
