@@ -76,6 +76,12 @@ export interface ErrorDetails {
   readonly adapterHint?: string | undefined;
 }
 
+/** Returns hints that end `advice` with the place of a declaration. */
+export const headerHints = (advice: string): Pick<ErrorDetails, 'hint' | 'adapterHint'> => ({
+  hint: `${advice} in the header`,
+  adapterHint: `${advice} among the declarations, which are a module's exports or a host's options`,
+});
+
 /** Returns hints that continue `start` with the declaration of a profile. */
 export const profileHints = (
   start: string,
