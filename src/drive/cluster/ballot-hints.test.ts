@@ -6,7 +6,7 @@ import { driveClusterModule } from './search/drive.js';
 
 function drivePreparing(ballot: unknown, declarations: Partial<NodeModule> = {}) {
   const createNode: NodeModule['createNode'] = () => ({
-    propose: () => ({ events: [{ kind: 'prepare', ballot: ballot as never }] }),
+    propose: () => ({ events: [{ kind: 'prepare', ballot }] }),
     deliver: () => undefined,
   });
   const options = { nodes: 3, runs: 0, schedules: 1, shrinkRuns: 0 };
