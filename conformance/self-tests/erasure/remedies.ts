@@ -24,7 +24,9 @@ const restoreTypes = (testCase: Case, ...types: Erasure['type'][]): Case =>
 const restoreFields = (testCase: Case, ...fields: string[]): Case =>
   restore(
     testCase,
-    (erasure) => erasure.type === 'field' && fields.includes(erasure.field.split('.')[0]!),
+    (erasure) =>
+      erasure.type === 'field' &&
+      fields.some((field) => erasure.field === field || erasure.field.startsWith(`${field}.`)),
   );
 
 const startsLate = ({ run, erasures }: Case): boolean =>
@@ -175,7 +177,12 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   [/^turn off sampling/, (testCase) => restoreTypes(testCase, 'lossy')],
   [/^log every (.+) event, and list each logged kind/, logKinds],
   [/^log (.+) events in full/, logFields],
-  [/^log "value" in every proposal/, (testCase) => restoreFields(testCase, 'value', 'votes')],
+  [
+    /^log "value" in every .*, and "votes"/,
+    (testCase) => restoreFields(testCase, 'value', 'votes'),
+  ],
+  [/^log "votes" in every promise/, (testCase) => restoreFields(testCase, 'votes')],
+  [/^log "value" in every proposal/, (testCase) => restoreFields(testCase, 'value', 'votes.value')],
   [/^log each proposal's "value"/, (testCase) => restoreFields(testCase, 'value')],
   [
     /^log every promise and vote with all its fields/,
