@@ -13,7 +13,7 @@ import { registerModule } from '../../../../conformance/subjects/registers/node.
 import { sampleOf } from '../../../testing/sample.js';
 import { learnTraits } from '../probes/probes.js';
 import { runNumberAt } from '../threads/task.js';
-import { runNumberOf } from './mix.js';
+import { chooseMix, runNumberOf } from './mix.js';
 import { numberRun, parseRunNumber } from './run-id.js';
 
 const INDEXES = Array.from({ length: 68 }, (_, index) => index);
@@ -50,6 +50,17 @@ test.each([
   );
   expect(new Set(numbers).size).toBe(60);
   expect(numbers.filter((run) => parseRunNumber(run).kind === 'ballots')).toHaveLength(expected);
+});
+
+test('a log that answers reads gets no extra contests, though it reports only decisions', async () => {
+  const module = instances({ reportsOnlyOutcomes: true });
+  const harness = await createThreeNodeHarness({
+    ...module,
+    capabilities: { ...module.capabilities, reads: true },
+  });
+  harness.traits = await learnTraits(harness);
+  expect(harness.traits.reportsOnlyOutcomes).toBe(true);
+  expect(chooseMix(harness)).toBe('singleBallots');
 });
 
 test('all other runs are the same with and without a stable leader', () => {
