@@ -27,5 +27,7 @@ test.each([
 });
 
 test('a pair is read once the module has followed that advice', async () => {
-  await expect(drivePreparing([1, 'n1'], PAIRS)).resolves.toHaveProperty('verdict');
+  // Every node uses the ballot of n1, which only a checker that reads its owner can tell.
+  const { findings } = await drivePreparing([1, 'n1'], PAIRS);
+  expect(findings.map(({ rule }) => rule)).toContain('ballot-owned');
 });

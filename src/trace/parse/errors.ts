@@ -76,20 +76,17 @@ export interface ErrorDetails {
   readonly adapterHint?: string | undefined;
 }
 
+type Hints = Pick<ErrorDetails, 'hint' | 'adapterHint'>;
+
 /** Returns hints that end `advice` with the place of a declaration. */
-export const headerHints = (advice: string): Pick<ErrorDetails, 'hint' | 'adapterHint'> => ({
+export const headerHints = (advice: string, adapterAdvice = advice): Hints => ({
   hint: `${advice} in the header`,
-  adapterHint: `${advice} among the declarations, which are a module's exports or a host's options`,
+  adapterHint: `${adapterAdvice} among the declarations, which are a module's exports or a host's options`,
 });
 
 /** Returns hints that continue `start` with the declaration of a profile. */
-export const profileHints = (
-  start: string,
-  profile: string,
-): Pick<ErrorDetails, 'hint' | 'adapterHint'> => ({
-  hint: `${start} "profile": "${profile}" in the header`,
-  adapterHint: `${start} "profiles": ["${profile}"] among the declarations`,
-});
+export const profileHints = (start: string, profile: string): Hints =>
+  headerHints(`${start} "profile": "${profile}"`, `${start} "profiles": ["${profile}"]`);
 
 /** The base class of errors about trace files. `expected`, `got` and `hint` are safe to print. */
 export class TraceError extends Error {
