@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { canRunPrograms, lines } from './layer.js';
+import { canRunPrograms, isPythonBefore, lines } from './layer.js';
 import { LoneNode } from './lone-node.js';
 
 const nodeWith = (...main: string[]): LoneNode => new LoneNode({ main: lines(...main) });
@@ -192,7 +192,8 @@ describe.runIf(canRunPrograms)('a Python program', () => {
   describe('for Python 2', () => {
     test.each([
       'print "promise"',
-      'try: pass\nexcept OSError, error: pass',
+      // Since Python 3.14, this names two classes of exceptions.
+      ...(isPythonBefore(3, 14) ? ['try: pass\nexcept OSError, error: pass'] : []),
       'raise ValueError, "no quorum"',
       'import Queue',
       'xrange(3)',

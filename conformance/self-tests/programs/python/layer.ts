@@ -11,6 +11,10 @@ export const pathOf = (relative: string): string =>
 export const canRunPrograms: boolean =
   process.platform !== 'win32' && spawnSync('bash', ['-c', python.requires]).status === 0;
 
+export const isPythonBefore = (major: number, minor: number): boolean =>
+  spawnSync('python3', ['-c', `import sys; assert sys.version_info < (${major}, ${minor})`])
+    .status === 0;
+
 export const lines = (...source: string[]): string => source.join('\n');
 
 export const SAMPLE_ADAPTER: string = pathOf(
