@@ -144,6 +144,34 @@ describe('a calm start', () => {
     expect(findings[0]!.calmMs! > 15_000).toBe(isLonger);
   });
 
+  test.each([
+    ['leaves out an election that another seed holds after joining', ['join', 'vote'], 2010],
+    ['waits for a seed that joins later', [undefined, 'join'], 7010],
+  ])('%s', async (_, types, calmMs) => {
+    const module: NodeModule = {
+      capabilities: { timers: true, sockets: true },
+      createNode: ({ node, seed }) => {
+        const [early, late] = seed === 1 ? ['join', 'join'] : types;
+        const timers = [
+          { id: 'early', after: 1000 },
+          { id: 'idle', after: 3000 },
+          { id: 'late', after: 3500 },
+        ];
+        return {
+          start: () => ({ timers: node === 'n1' ? timers : [] }),
+          propose: () => undefined,
+          deliver: () => undefined,
+          fire(timer) {
+            const type = { early, late }[timer];
+            return type === undefined ? undefined : { out: [{ to: 'n2', message: { type } }] };
+          },
+        };
+      },
+    };
+    const watched = await watchJoining(await createThreeNodeHarness(module));
+    expect(3 * watched!.calmMsPerNode).toBeCloseTo(calmMs);
+  });
+
   test('is not said to be needed because a recovery is slow', async () => {
     const { verdict, summary } = await drive({ unwelcome: 'serves' }, { nodes: 3, quietSteps: 5 });
     expect([verdict, summary.includes('calm')]).toEqual(['conforms', false]);

@@ -30,26 +30,35 @@ function isUpkeep(message: InFlightMessage, lastWrites: Map<string, number>): bo
   return false;
 }
 
-/** Returns the last time at which one node tells another something of a new kind, if any does. */
-async function timeJoining(
+const calmAfter = (joinedMs: number): number => MARGIN.factor * joinedMs + MARGIN.ms;
+
+/**
+ * Returns the times at which one node tells another something of a new kind. Nodes that have told
+ * `usualCount` such things and then stay calm have joined, so a later election does not count.
+ */
+async function timeNews(
+  harness: ClusterHarness,
   cluster: DrivenCluster,
   ms: number,
-  isLate: () => boolean,
-): Promise<number | undefined> {
+  usualCount: number,
+): Promise<number[]> {
   const seen = new Set<string>();
   const lastWrites = new Map<string, number>();
-  let lastMs: number | undefined;
+  const timesMs: number[] = [];
+  const hasJoined = (): boolean =>
+    timesMs.length >= usualCount && cluster.nowMs > calmAfter(timesMs.at(-1)!);
   await runWithoutRequests(cluster, ms, {
-    isLate,
+    isLate: () => hasJoined() || harness.options.isLate(),
     arrives(inFlight) {
       const { from, to, message } = inFlight;
       const news = `${from} ${to} ${shapeIn(cluster, message)}`;
-      if (from !== to && !isUpkeep(inFlight, lastWrites) && !seen.has(news)) lastMs = cluster.nowMs;
+      if (from !== to && !isUpkeep(inFlight, lastWrites) && !seen.has(news))
+        timesMs.push(cluster.nowMs);
       seen.add(news);
       return true;
     },
   });
-  return lastMs;
+  return timesMs;
 }
 
 /** Returns the error, if a node dies when it reaches nobody, or when its peers are slow to start. */
@@ -81,22 +90,30 @@ async function requireReadyClients(harness: ClusterHarness, watched: DrivenClust
 }
 
 /** Returns undefined if the nodes need no calm start, or cannot have one. Throws DriverError. */
-export async function watchJoining(harness: ClusterHarness): Promise<Joining | undefined> {
+export async function watchJoining(
+  harness: ClusterHarness,
+  mayHaveEarlyFaults = true,
+): Promise<Joining | undefined> {
   let calmMs = 0;
+  let usualCount = Infinity;
   for (let count = 0; count < SEEDS; count++) {
     const cluster = await createEarlyCluster(harness, harness.options.seed + count);
     const watchedMs = count === 0 ? WATCHED_MS : MARGIN.factor * calmMs;
-    const joinedMs = await timeJoining(cluster, watchedMs, harness.options.isLate);
-    if (count === 0) await requireReadyClients(harness, cluster);
+    const timesMs = await timeNews(harness, cluster, watchedMs, usualCount);
+    if (count === 0) {
+      usualCount = timesMs.length;
+      await requireReadyClients(harness, cluster);
+    }
+    const joinedMs = timesMs.at(-1);
     if (joinedMs === undefined) break;
     // The only value would be chosen before the first fault.
     const { profile, recorder } = cluster;
     const hasDecided = recorder.events.some(({ kind }) => profile.completionKinds.includes(kind));
     if ((profile.isSingleDecree && hasDecided) || harness.statistics.uncaught.size > 0)
       return undefined;
-    calmMs = Math.max(calmMs, MARGIN.factor * joinedMs + MARGIN.ms);
+    calmMs = Math.max(calmMs, calmAfter(joinedMs));
   }
   if (calmMs === 0) return undefined;
-  const fatalError = await findFatalError(harness);
+  const fatalError = mayHaveEarlyFaults && (await findFatalError(harness));
   return { calmMsPerNode: calmMs / harness.nodes.length, ...(fatalError && { fatalError }) };
 }
