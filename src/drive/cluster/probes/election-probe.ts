@@ -8,17 +8,23 @@ import { Network } from '../simulation/network.js';
 import { NodeTime } from '../simulation/node-time.js';
 import { Elections } from '../simulation/policies/elections.js';
 import { ALL_WAVES, Waves } from '../simulation/policies/waves.js';
+import type { ProbeTopic } from '../start-allowance.js';
 import type { TimerRoles } from '../timer-roles.js';
 
 const BALLOT_KINDS = ['promise', 'accept', 'accepted'];
 
-async function startRun(harness: ClusterHarness, timers: TimerRoles, pace?: Pace) {
+async function startRun(
+  harness: ClusterHarness,
+  topic: ProbeTopic,
+  timers: TimerRoles,
+  pace?: Pace,
+) {
   const cluster = await harness.createCluster();
   cluster.recorder.stopChecking();
-  const { seed, isLate } = harness.options;
-  const random = new RandomChoices(seed, 0);
+  const mustStop = harness.startAllowance.limitProbe(topic, cluster);
+  const random = new RandomChoices(harness.options.seed, 0);
   const time = new NodeTime(cluster, timers);
-  const network = new Network(cluster, random, time, () => isLate(), Infinity, pace);
+  const network = new Network(cluster, random, time, mustStop, Infinity, pace);
   const sendRequestTo = async (node: string): Promise<void> =>
     network.request(node, harness.nextRequest(cluster));
   const waves = new Waves(network);
@@ -31,8 +37,9 @@ export async function watchElection(
   harness: ClusterHarness,
   timers: TimerRoles,
 ): Promise<Pick<NodeTraits, 'elections' | 'reportsOnlyOutcomes'>> {
-  const { cluster, elections, candidate } = await startRun(harness, timers);
+  const { cluster, elections, candidate } = await startRun(harness, 'elections', timers);
   await elections.electWithoutFaults(candidate);
+  if (harness.startAllowance.unfinishedProbes.has('elections')) return {};
   const reportsBallots = cluster.recorder.events.some(({ kind }) => BALLOT_KINDS.includes(kind));
   return { elections: elections.style, ...(!reportsBallots && { reportsOnlyOutcomes: true }) };
 }
@@ -44,7 +51,7 @@ export async function watchMajority(
   pace: Pace,
 ): Promise<boolean> {
   async function serves(tried: Pace): Promise<boolean> {
-    const run = await startRun(harness, timers, tried);
+    const run = await startRun(harness, 'a bare majority', timers, tried);
     const { layout, recorder, profile } = run.cluster;
     const group = layout.groupOf([run.candidate, ...layout.acceptors], layout.majority);
     await run.elections.campaign(run.candidate);
@@ -55,5 +62,7 @@ export async function watchMajority(
   }
   // A majority is no fast quorum, so its timeout would start another ballot.
   if (driveProfileOf(harness.hosts.hello).hasFastBallots) return false;
-  return !(await serves(pace)) && serves({ ...pace, needsTimeouts: true });
+  if ((await serves(pace)) || harness.startAllowance.unfinishedProbes.has('a bare majority'))
+    return false;
+  return serves({ ...pace, needsTimeouts: true });
 }

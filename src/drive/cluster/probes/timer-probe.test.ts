@@ -336,3 +336,46 @@ test(
     expect((await rolesOf(retryingTick(2), { tick: 10 }))[0]).not.toContain('polls');
   },
 );
+
+test('gives up on a timer that only keeps connections alive, by the number of its segments', async () => {
+  const module = logModule();
+  const keepAlives = Array.from({ length: 20 }, (_, connection) => ({
+    to: 'n2',
+    message: { type: 'keep-alive', wire: { tcp: 'retry', connection } },
+  }));
+  const timers = [{ id: 'keep-alive', after: 15_000 }];
+  let segmentCount = 0;
+  const roles = await watch({
+    ...module,
+    capabilities: { ...module.capabilities, sockets: true },
+    async createNode(init) {
+      const node = await module.createNode(init);
+      return {
+        start: () => ({ timers: init.node === 'n1' ? timers : [] }),
+        propose: (value) => node.propose(value),
+        fire: (timer) => (timer === 'keep-alive' ? { out: keepAlives, timers } : node.fire!(timer)),
+        deliver(message: object, from) {
+          if (!('wire' in message)) return node.deliver(message, from);
+          segmentCount++;
+          return undefined;
+        },
+      };
+    },
+  });
+  expect(findKind(roles!.kinds, timerOf('keep-alive', 15_000))?.isHousekeeping).toBe(true);
+  expect(segmentCount).toBeLessThan(500);
+});
+
+test("gives up sooner on a program's timer that polls in silence for minutes", async () => {
+  async function countSteps(sockets: boolean): Promise<number> {
+    const module = housekeeping({ id: 'poll', after: 1000 }, false)(nodeModule('right'));
+    const harness = await createThreeNodeHarness({
+      ...module,
+      capabilities: { ...module.capabilities, sockets },
+    });
+    await watchTimers(harness);
+    return harness.latestSchedule.actions.length;
+  }
+  expect(await countSteps(true)).toBeLessThan(300);
+  expect(await countSteps(false)).toBeGreaterThan(2400);
+});

@@ -10,6 +10,7 @@ import { listUncheckedReads, listUncheckedValues } from '../event-advice.js';
 import { delegateTo } from '../hosts.js';
 import { LIVENESS_PROPERTIES } from '../liveness/properties.js';
 import { listUntestedParts } from '../simulation/parts/parts.js';
+import { type ProbeTopic, PROBE_TOPICS } from '../start-allowance.js';
 import { isStore } from '../store.js';
 import { countOutages, wasCutShort } from './assessment.js';
 import { nameFaults } from './machine-faults.js';
@@ -20,6 +21,13 @@ import { listUnjudgedChecks } from './unjudged-checks.js';
 const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
 const LOST_REQUESTS = 'lost requests (one may go unanswered, as long as later ones complete)';
+
+const describeUnfinishedProbe = (topic: ProbeTopic): string =>
+  `better aimed faults (the probe of ${topic} ran out of steps)`;
+
+/** Picks those entries of `listUnchecked` that even the briefest pass shows. */
+export const listUnfinishedProbes = (notChecked: readonly string[]): string[] =>
+  PROBE_TOPICS.map(describeUnfinishedProbe).filter((text) => notChecked.includes(text));
 
 export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
   const { harness, replayed, coverage } = results;
@@ -74,6 +82,7 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
           "a liveness check of the schedule (its outage could not be prepared, or the nodes' clocks ran out)",
         ]
       : []),
+    ...[...harness.startAllowance.unfinishedProbes].map(describeUnfinishedProbe),
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
 }
