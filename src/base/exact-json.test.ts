@@ -31,9 +31,17 @@ describe('exact JSON', () => {
   test('the quick test passes over only numbers that JSON.parse keeps', async () => {
     await fc.assert(
       fc.property(numberTexts, (text) => {
-        expect(mayHaveUnusualNumber(text) || JSON.stringify(JSON.parse(text)) === text).toBe(true);
+        const isPlain = /^-?\d{1,9}$/.test(text) && JSON.stringify(JSON.parse(text)) === text;
+        for (const json of [text, `[${text}]`, `[1,\t${text}]`, `{"a": ${text}}`])
+          expect(mayHaveUnusualNumber(json), json).toBe(!isPlain);
       }),
-      { examples: [['-0'], ['9007199254740993'], ['1e2']] },
+      { examples: [['-0'], ['9007199254740993'], ['1e2'], ['999999999'], ['-1000000000']] },
+    );
+  });
+
+  test("the quick test passes over a socket's addresses and data", () => {
+    expect(mayHaveUnusualNumber('{"to":["127.0.0.1",80],"name":"0.1","data":"M2E1e="}')).toBe(
+      false,
     );
   });
 

@@ -19,7 +19,8 @@ const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 export const replaceNumbers = (json: string, replace: (numberText: string) => string): string =>
   json.replace(STRING_OR_NUMBER, (token) => (NUMBER.test(token) ? replace(token) : token));
 
-const UNUSUAL_NUMBER = /\d(?:[.eE]|\d{9})|-0/;
+/** It starts where a value can, and so passes over most digits in strings, as in "127.0.0.1". */
+const UNUSUAL_NUMBER = /(?:^|[:,[])\s*(?:-0|-?\d{1,9}[.eE]|-?\d{10})/;
 
 /** A quick test. If it is false, every number is a plain integer of at most nine digits. */
 export const mayHaveUnusualNumber = (json: string): boolean => UNUSUAL_NUMBER.test(json);
