@@ -126,11 +126,20 @@ describe.each([
     const { make, network, received } = await start();
     const original = await make('prepare');
     await make('prepare again');
-    await make('close');
-    expect(received).toEqual(['close']);
+    expect(received).toEqual([]);
     network.drop(original);
     await make('prepare again');
-    expect(received).toEqual(['close', 'prepare again']);
+    expect(received).toEqual(['prepare again']);
+  });
+
+  test('a close passes right after the last held write of its connection', async () => {
+    const { make, network, received } = await start();
+    const [first, second] = [await make('prepare'), await make('propose')];
+    await make('close');
+    await network.deliver(first);
+    expect(received).toEqual(['prepare']);
+    await network.deliver(second);
+    expect(received).toEqual(['prepare', 'propose', 'close']);
   });
 
   test('a write arrives after the earlier ones of its connection', async () => {
