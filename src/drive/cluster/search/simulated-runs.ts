@@ -35,12 +35,15 @@ const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
  * number is prime, so that the samples include every kind of run.
  */
 const SAMPLE_INTERVAL = 41;
-/** The time spent on the main thread before its speed is used for an estimate. */
-const MEASURING_MS = 500;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
 const MIN_MS_PER_WORKER = 2000;
 /** A program's worker must also start an adapter for each node. */
 const MIN_MS_PER_PROGRAM_WORKER = 15_000;
+/**
+ * The main thread warms up for this share of those times, because its first runs are several times
+ * slower than the rest. It then measures its speed for at least as long.
+ */
+const MEASURING_SHARE = 1 / 8;
 
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
@@ -56,6 +59,8 @@ export class SimulatedRuns {
   private pool: WorkerPool | null = null;
   private isClosed = false;
   private startMs: number | undefined;
+  /** The end of the warm-up, and the number of runs until then. */
+  private warm: { readonly ms: number; readonly count: number } | undefined;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -146,11 +151,14 @@ export class SimulatedRuns {
 
   private usefulThreadCount(): number {
     const { plannedCount, performedCount } = this;
-    this.startMs ??= performance.now();
-    const elapsedMs = performance.now() - this.startMs;
-    if (elapsedMs < MEASURING_MS) return 1;
-    const remainingMs = (elapsedMs / performedCount) * (plannedCount - performedCount);
     const minMs = this.harness.options.program ? MIN_MS_PER_PROGRAM_WORKER : MIN_MS_PER_WORKER;
+    const nowMs = performance.now();
+    this.startMs ??= nowMs;
+    if (nowMs - this.startMs < MEASURING_SHARE * minMs) return 1;
+    this.warm ??= { ms: nowMs, count: performedCount };
+    if (nowMs - this.warm.ms < MEASURING_SHARE * minMs) return 1;
+    const msPerRun = (nowMs - this.warm.ms) / (performedCount - this.warm.count);
+    const remainingMs = msPerRun * (plannedCount - performedCount);
     return Math.min(availableParallelism(), Math.floor(remainingMs / minMs));
   }
 }
