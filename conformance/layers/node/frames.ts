@@ -3,7 +3,7 @@
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, relative, resolve, basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getCallSites, inspect } from 'node:util';
+import { inspect } from 'node:util';
 import { real } from './real.js';
 
 const MAX_FRAMES = 20;
@@ -42,13 +42,30 @@ function findSource(path: string, line: number, column: number): [path: string, 
   return [resolve(dirname(path), name), lineNumber];
 }
 
+/** Unlike `util.getCallSites`, this works out a frame's position only on request. */
+function listCallSites(): NodeJS.CallSite[] {
+  const { stackTraceLimit } = Error;
+  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
+  const holder: { stack?: NodeJS.CallSite[] } = {};
+  Error.stackTraceLimit = MAX_FRAMES;
+  Error.prepareStackTrace = (_, sites) => sites;
+  Error.captureStackTrace(holder, listCallSites);
+  const { stack = [] } = holder;
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return stack;
+}
+
+const isOwnFile = (path: string): boolean => programFiles.has(path) && !isInPackage(path);
+
 /** Returns the innermost line outside all packages, as in `node.ts:41`, or else an empty string. */
 export function findOwnLine(): string {
-  const site = getCallSites(MAX_FRAMES, { sourceMap: false }).find(
-    ({ scriptName }) => programFiles.has(scriptName) && !isInPackage(scriptName),
-  );
+  const site = listCallSites().find((each) => isOwnFile(each.getFileName() ?? ''));
   if (site === undefined) return '';
-  const [path, line] = findSource(site.scriptName, site.lineNumber, site.columnNumber);
+  const [path, line] = findSource(
+    site.getFileName()!,
+    site.getLineNumber()!,
+    site.getColumnNumber()!,
+  );
   return `${basename(path)}:${line}`;
 }
 

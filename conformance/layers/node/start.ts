@@ -6,7 +6,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MetFaults, StepFaults } from '../../../src/trace/wire/wire.js';
 import type { Host } from '../../starters/cluster/javascript/paxos-cluster/host.mjs';
+import type { Label } from './network/labels.js';
 import { real } from './real.js';
+
+/** The characters of a message's JSON, apart from its text and data. */
+const ENVELOPE_LENGTH = 250;
 
 export type LayerHost = Pick<
   Host,
@@ -27,7 +31,10 @@ export class Step {
   readonly met: MetFaults = {};
   messageCount = 0;
   eventCount = 0;
+  /** About as many characters as the messages have in JSON. */
   sentLength = 0;
+  immediateCount = 0;
+  switchPointCount = 0;
   uncaught: string | undefined;
   /** Ends the test. */
   error: { message: string; hostLimit?: true } | undefined;
@@ -63,10 +70,11 @@ export class Start {
     this.number = machine.startCount++;
   }
 
-  send(to: string, message: object): void {
+  /** `dataLength` counts the characters of Base64 in `wire`. */
+  send(to: string, { type, text }: Label, wire: object, dataLength = 0): void {
     this.step.messageCount++;
-    this.step.sentLength += JSON.stringify(message).length;
-    this.host.send(to, message);
+    this.step.sentLength += ENVELOPE_LENGTH + text.length + dataLength;
+    this.host.send(to, { type, text, wire });
   }
 
   report(kind: string, fields?: object): void {

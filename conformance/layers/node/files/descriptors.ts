@@ -70,7 +70,7 @@ export function open(path: string, given: string | number, mode?: number | strin
   let descriptor = FIRST_DESCRIPTOR;
   while (openFiles().has(descriptor)) descriptor++;
   // An old folder may get files of the node before it is synced.
-  const isListed = files.isOwn(path) || fs.fstatSync(realDescriptor).isDirectory();
+  const isListed = changes || files.isOwn(path) || fs.fstatSync(realDescriptor).isDirectory();
   openFiles().set(descriptor, {
     realDescriptor,
     flags,

@@ -14,7 +14,7 @@ type Details = Pick<FileOperation, 'to' | 'offset' | 'data'>;
 export const nameInFolder = (path: string): string => path.slice(1) || '.';
 
 class Journal {
-  /** The line of an asynchronous call, whose frames are gone when it takes effect. */
+  /** The line of the current call, once it is known. */
   line: string | undefined;
   private operations: FileOperation[] = [];
   private dataLength = 0;
@@ -30,7 +30,7 @@ class Journal {
     // What the program has written to a socket may arrive although this operation is lost.
     tcp().flush();
     const { messageCount: out, eventCount: events } = this.start.step;
-    const at = this.line ?? findOwnLine();
+    const at = (this.line ??= findOwnLine());
     const place = at === '' ? {} : { at };
     this.operations.push({ do: kind, out, events, path: nameInFolder(path), ...details, ...place });
   }

@@ -2,7 +2,7 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import { findOwnLine } from '../frames.js';
-import { current, perStart } from '../start.js';
+import { current } from '../start.js';
 import { CALLS } from './calls.js';
 import { journal } from './journal.js';
 import { overlay } from './overlay.js';
@@ -12,8 +12,10 @@ const PAUSE_MS = 20;
 export type CallName = keyof typeof CALLS;
 export type Callback = (error: unknown, ...results: unknown[]) => void;
 
-export function callNow(name: CallName, args: readonly unknown[]): unknown {
+/** An asynchronous call must give its `line`, because its frames are gone when it takes effect. */
+export function callNow(name: CallName, args: readonly unknown[], line?: string): unknown {
   if (current().hasEnded) throw new Error('The process has ended.');
+  journal().line = line;
   try {
     return (CALLS[name] as (...all: readonly unknown[]) => unknown)(...args);
   } catch (error) {
@@ -26,13 +28,10 @@ export function callNow(name: CallName, args: readonly unknown[]): unknown {
   }
 }
 
-const switchPoints = perStart(({ step }) => ({ step, count: 0 }));
-
 /** Each asynchronous call is a switch point. The one that pauses takes effect in a later step. */
 function mustPause(): boolean {
-  const [{ step, isPaused }, points] = [current(), switchPoints()];
-  if (points.step !== step) [points.step, points.count] = [step, 0];
-  return !isPaused && ++points.count === step.faults.pause;
+  const { step, isPaused } = current();
+  return !isPaused && ++step.switchPointCount === step.faults.pause;
 }
 
 export function callLater(name: CallName, args: readonly unknown[], callback: Callback): void {
@@ -41,14 +40,11 @@ export function callLater(name: CallName, args: readonly unknown[], callback: Ca
   function complete(): void {
     let result: unknown;
     try {
-      journal().line = line;
-      result = callNow(name, args);
+      result = callNow(name, args, line);
     } catch (error) {
-      journal().line = undefined;
       callback(error);
       return;
     }
-    journal().line = undefined;
     callback(null, result);
   }
   if (start.hasEnded || !mustPause()) {

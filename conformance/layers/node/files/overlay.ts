@@ -56,7 +56,11 @@ class Overlay {
 
   /** True if an old file or folder shows at this path. A folder may also be the node's own. */
   hasOld(path: string): boolean {
-    return !this.isMasked(path) && statusAt(path) !== undefined;
+    return this.oldStatusAt(path) !== undefined;
+  }
+
+  private oldStatusAt(path: string): ReturnType<typeof statusAt> {
+    return this.isMasked(path) ? undefined : statusAt(path);
   }
 
   /** Returns the real path at which the program finds this one. */
@@ -73,9 +77,9 @@ class Overlay {
   claim(path: string): string {
     if (this.readOldFiles.has(path) && !this.masked.has(path))
       throw refuse(path, 'reads and changes');
-    const old = this.hasOld(path) ? statusAt(path) : undefined;
+    const old = this.oldStatusAt(path);
     const folder = old?.isDirectory() === true ? path : dirname(path);
-    if (this.hasOld(folder) && statusAt(folder)!.isDirectory())
+    if (!this.isOwn(folder) && this.oldStatusAt(folder)?.isDirectory() === true)
       fs.mkdirSync(this.ownPath(folder), { recursive: true });
     if (old?.isDirectory() === false) {
       this.masked.add(path);

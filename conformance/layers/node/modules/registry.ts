@@ -43,6 +43,19 @@ function withPlace(error: SyntaxError): SyntaxError {
   return error;
 }
 
+function compileModule(source: Source, options: vm.SourceTextModuleOptions): vm.SourceTextModule {
+  const { code, cachedData } = source;
+  try {
+    if (cachedData !== undefined) return new vm.SourceTextModule(code, { ...options, cachedData });
+  } catch {
+    // V8 rejects its bytecode once the program has changed one of its flags.
+  }
+  const module = new vm.SourceTextModule(code, options);
+  // Node's types lack this method.
+  source.cachedData = (module as unknown as vm.Script).createCachedData();
+  return module;
+}
+
 class Registry {
   readonly peeks = new Map<string, Peek>();
   api: object = {};
@@ -173,7 +186,7 @@ class Registry {
     created.push(path);
     if (source === undefined || source.evaluate !== undefined)
       return this.linked.set(path, this.wrap(path, source)).get(path)!;
-    const module = new vm.SourceTextModule(source.code, {
+    const module = compileModule(source, {
       identifier: path,
       importModuleDynamically: (specifier) => importer(specifier, path),
       initializeImportMeta: (meta) => this.describe(path, meta),

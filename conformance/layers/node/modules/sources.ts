@@ -19,6 +19,8 @@ export interface Source {
   readonly code: string;
   /** Runs a CommonJS module. An ES module has none. */
   readonly evaluate?: (this: unknown, ...parameters: unknown[]) => void;
+  /** V8's bytecode for an ES module, from the first start that has linked it. */
+  cachedData?: Buffer;
   /** The URLs of the files that the imports of TypeScript name. */
   readonly imports: Readonly<Record<string, string>>;
 }

@@ -21,6 +21,13 @@ export interface Segment {
   readonly segments: readonly Part[];
 }
 
+/** Each string also has its quotes and a comma. */
+function lengthOf(parts: readonly Part[]): number {
+  let length = 0;
+  for (const part of parts) for (const text of part) length += text.length + 3;
+  return length;
+}
+
 /** What all connections of a start share. */
 export interface Connections {
   readonly start: Start;
@@ -77,8 +84,10 @@ export class Connection extends Stream {
     const part: Part = [ending, ...writes.map((data) => data.toString('base64'))];
     this.unsentEnding = '';
     this.unacknowledged.push({ part, label });
-    // A dialer retries until it is acknowledged, which also fetches a lost reply.
-    this.needsAnswer ||= this.isDialer || this.receivedCount === this.reportedCount;
+    // A dialer retries until it is acknowledged, which also fetches a lost reply. Nothing follows
+    // the last close, and the peer's keepalive fetches that if it is lost.
+    const isLastClose = this.isClosed && this.hasPeerEnded && writes.length === 0;
+    this.needsAnswer ||= this.isDialer ? !isLastClose : this.receivedCount === this.reportedCount;
     this.send('data', label ?? this.control(ending === '' ? 'open' : 'close'), [part]);
   }
 
@@ -139,7 +148,7 @@ export class Connection extends Stream {
       first: this.acknowledgedCount + this.unacknowledged.length - segments.length,
       segments,
     };
-    this.all.start.send(this.peer, { ...label, wire });
+    this.all.start.send(this.peer, label, wire, lengthOf(segments));
     this.all.watched.add(this);
   }
 

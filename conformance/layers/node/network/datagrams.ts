@@ -91,7 +91,7 @@ class DatagramHandle extends Handle {
     const peers = isGroup(to[0]) ? start.host.nodes : [findNode(to) ?? []].flat();
     for (const peer of start.hasEnded ? [] : peers)
       if (peer === start.host.id && clientWork.getStore() && !isGroup(to[0])) receiveDatagram(wire);
-      else start.send(peer, { ...new Labeller().label(data), wire });
+      else start.send(peer, new Labeller().label(data), wire, wire.udp.length);
     return data.length + 1;
   }
 

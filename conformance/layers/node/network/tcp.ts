@@ -109,7 +109,7 @@ class Tcp implements Connections {
     tcp: Segment['tcp'],
   ): void {
     const label = labelOfControl(tcp, (dials ? to : from)[1]);
-    this.start.send(sender, { ...label, wire: { tcp, connection, dials: !dials } });
+    this.start.send(sender, label, { tcp, connection, dials: !dials });
   }
 
   get awaitsAnswer(): boolean {

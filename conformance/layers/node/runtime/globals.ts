@@ -4,6 +4,7 @@
  */
 
 import type * as Http from 'node:http';
+import { compileFunction } from 'node:vm';
 import { real } from '../real.js';
 import { perStart } from '../start.js';
 import { terminal } from './console.js';
@@ -19,8 +20,17 @@ const NO_TIMEOUTS = { headersTimeout: 0, bodyTimeout: 0, connect: { timeout: 0 }
 
 const commonKeys = new Set<PropertyKey>();
 
-/** What each start finds under Node's own globals. */
-const commonValues = new Map<PropertyKey, unknown>();
+/** Node's own globals, and what each start finds under them. */
+let common: { keys: PropertyKey[]; values: unknown[]; read: () => unknown[] };
+
+/** Every step reads these globals, which V8 does far faster if the code names each. */
+function compileReader(keys: readonly PropertyKey[]): () => unknown[] {
+  const reads = keys.map(
+    (key, index) => `global[${typeof key === 'string' ? JSON.stringify(key) : `keys[${index}]`}]`,
+  );
+  const read = compileFunction(`return [${reads.join()}];`, ['global', 'keys']);
+  return read.bind(undefined, globalThis, keys) as () => unknown[];
+}
 
 const holding = (value: unknown): PropertyDescriptor => ({
   value,
@@ -48,11 +58,13 @@ function loadWebClients(): void {
 export function noteCommonGlobals(): void {
   loadWebClients();
   classes = { Agent: classOf(DISPATCHER), OlderAgent: classOf(OLDER_DISPATCHER) };
-  for (const key of Reflect.ownKeys(globalThis)) {
-    commonKeys.add(key);
-    commonValues.set(key, Reflect.get(globalThis, key));
-  }
-  for (const key of ['process', 'console', DISPATCHER, OLDER_DISPATCHER]) commonValues.delete(key);
+  const allKeys = Reflect.ownKeys(globalThis);
+  for (const key of allKeys) commonKeys.add(key);
+  const keys = allKeys.filter(
+    (key) => !['process', 'console', DISPATCHER, OLDER_DISPATCHER].includes(key),
+  );
+  const read = compileReader(keys);
+  common = { keys, values: read(), read };
 }
 
 const http = (): typeof Http => real.process.getBuiltinModule('node:http');
@@ -88,12 +100,11 @@ export function leaveGlobals(): void {
     state.added.set(key, Object.getOwnPropertyDescriptor(globalThis, key)!);
     if (!Reflect.deleteProperty(globalThis, key)) commonKeys.add(key);
   }
-  for (const [key, common] of commonValues) {
-    const value: unknown = Reflect.get(globalThis, key);
-    if (Object.is(value, common)) continue;
-    state.added.set(key, holding(value));
-    Reflect.defineProperty(globalThis, key, holding(common));
-  }
+  common.read().forEach((value, index) => {
+    if (Object.is(value, common.values[index])) return;
+    state.added.set(common.keys[index]!, holding(value));
+    Reflect.defineProperty(globalThis, common.keys[index]!, holding(common.values[index]));
+  });
   for (const key of Reflect.ownKeys(state.replaced))
     Reflect.set(state.replaced, key, Reflect.get(globalThis, key));
   state.agent = http().globalAgent;

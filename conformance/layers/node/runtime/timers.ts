@@ -16,7 +16,7 @@ type Callback = (...args: unknown[]) => unknown;
 const state = perStart((start) => {
   const pending = new Map<string, Timeout>();
   start.atEnd.push((isCrash) => isCrash || pending.forEach((timeout) => timeout.close()));
-  return { pending, numbered: [] as Timeout[], step: start.step, immediateCount: 0 };
+  return { pending, numbered: [] as Timeout[] };
 });
 
 export const hasTimerBefore = (timeMs: number): boolean =>
@@ -122,10 +122,9 @@ function requireFunction(callback: unknown): void {
 
 function setImmediateInStep(callback: Callback, ...args: unknown[]): Timeout | Immediate {
   requireFunction(callback);
-  const own = state();
-  if (own.step !== current().step) [own.step, own.immediateCount] = [current().step, 0];
   const run = (): unknown => callback(...args);
-  return ++own.immediateCount > MAX_IMMEDIATES_PER_STEP ? new Timeout(run, 1) : new Immediate(run);
+  const count = ++current().step.immediateCount;
+  return count > MAX_IMMEDIATES_PER_STEP ? new Timeout(run, 1) : new Immediate(run);
 }
 
 const setting =

@@ -74,6 +74,20 @@ describe.runIf(canRunNode)('a Node node', () => {
     expect(await node.wait(20)).toEqual(['second', 'first', 'second', 'third']);
   });
 
+  test('does not repeat the last close of a connection, unless its peer asks', async () => {
+    const node = new LoneNode({
+      main: `
+        const serve = (socket) => socket.end().resume().on('end', () => print('ended'));
+        net.createServer(serve).listen(port, () => net.connect(port).resume());`,
+    });
+    expect(await node.start()).toEqual(['ended']);
+    expect(node.sent.map(({ type }) => type)).not.toContain('tcp-retry');
+    let closeCount = 0;
+    node.loses = ({ type }) => type === 'tcp-close' && ++closeCount === 2;
+    expect([...(await node.start()), ...(await node.wait(10_000))]).toEqual(['ended']);
+    expect(node.sent.map(({ type }) => type)).toContain('tcp-retry');
+  });
+
   test('takes a second request only with the fault', async () => {
     const node = await startNode('print(value); await sleep(1000);');
     await node.request('x', 0);
