@@ -8,6 +8,7 @@ import { type ClusterRun, ClusterHarness, runOf } from '../harness.js';
 import { runLivenessPhase } from '../liveness/phase.js';
 import type { SimulationBounds } from '../options.js';
 import { workOf } from '../shrink/budget.js';
+import { shrinkTimeOf } from '../shrink/time.js';
 import { generalRunNumberOf } from '../simulation/mix.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { Failure } from './failures.js';
@@ -84,7 +85,8 @@ export async function* continuationsOf<Start extends Pick<Failure, 'run'>>(
 
 /**
  * Yields the runs in which to look for the harm of an unsafe failure. `original` is its run before
- * shrinking. Throws DriverError.
+ * shrinking. Both are tried even if the `ShrinkTime` is up, because they may show the harm already.
+ * Throws DriverError.
  */
 export async function* trialsForHarm(
   harness: ClusterHarness,
@@ -104,11 +106,12 @@ export async function* trialsForHarm(
   const starts = shrunk.run === original.run ? [shrunk] : [shrunk, original];
   for (const { run } of starts) yield* withEnding(run);
   const openStarts = starts.filter(({ run }) => !violatesConsensus(run));
-  if (openStarts.length === 0) return;
+  const time = shrinkTimeOf(harness.options);
+  if (openStarts.length === 0 || time.isUp()) return;
   for await (const { run } of continuationsOf(harness, bounds, openStarts, progress)) {
     yield* withEnding(run);
     work += workOf(run, harness.hosts);
-    if (work >= CONTINUING_STEPS) return;
+    if (work >= CONTINUING_STEPS || time.isUp()) return;
   }
 }
 

@@ -45,6 +45,8 @@ export interface JudgedFailure extends Failure {
   readonly harmlessTrials?: number;
   /** Likewise for the ordinary runs (harm-search.ts). */
   readonly searchedRuns?: number;
+  /** Set if `--shrink-seconds` has ended either of these searches. */
+  readonly isHarmSearchCutShort?: true;
   /** True if the shrunk schedule does not have this failure without its duplicated messages. */
   readonly needsDuplicate?: boolean;
   /** A much shorter run with the same cause, but without the harm. */

@@ -4,7 +4,6 @@ import type { ClusterOptions } from '../options.js';
 import { MIN_RUNS, ROUND } from './budget.js';
 
 export const PROGRAM_SECONDS = 120;
-const SHRINK_SECONDS = 20;
 
 /** The layers notice a program that computes or blocks, so this only has to outlast a busy machine. */
 export const PROGRAM_TIMEOUT_SECONDS = 60;
@@ -12,12 +11,11 @@ export const PROGRAM_TIMEOUT_SECONDS = 60;
 type Limits = Partial<ClusterOptions> & { readonly maxSeconds?: number | undefined };
 
 /** Naming the number of runs removes the default time limit. */
-export function programDefaultsFor({ runs, schedules, maxSeconds, shrinkSeconds }: Limits): Limits {
+export function programDefaultsFor({ runs, schedules, maxSeconds }: Limits): Limits {
   const plannedRuns = runs ?? MIN_RUNS;
   return {
     runs: plannedRuns,
     schedules: schedules ?? Math.max(1, Math.ceil(plannedRuns / ROUND.runs)) * ROUND.schedules,
     maxSeconds: maxSeconds ?? (runs === undefined ? PROGRAM_SECONDS : undefined),
-    shrinkSeconds: shrinkSeconds ?? SHRINK_SECONDS,
   };
 }

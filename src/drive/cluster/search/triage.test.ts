@@ -13,6 +13,7 @@ import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { type ClusterReport, composeClusterReport } from '../report/report.js';
+import { ShrinkTime } from '../shrink/time.js';
 import { driveClusterModule } from './drive.js';
 import { createPlainNetwork } from './plain-network.js';
 import { FailureTriage } from './triage.js';
@@ -71,7 +72,6 @@ function examineRun(
     const hosts = await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'nodes'));
     const harness = new ClusterHarness(hosts, disks, {
       ...CLUSTER_DEFAULTS,
-      shrinkSeconds: Infinity,
       ...options,
     });
     const triage = new FailureTriage(harness, progress);
@@ -137,7 +137,7 @@ describe('shrinking', () => {
 
   test.each([
     ['shrink-runs', { shrinkRuns: 0 }],
-    ['shrink-seconds', { shrinkSeconds: 0 }],
+    ['shrink-seconds', { shrinkTime: new ShrinkTime(0) }],
     ['max-seconds', { isLate: () => true }],
   ])(
     'stays unsafe and names --%s when that limit ends shrinking',
@@ -233,7 +233,7 @@ describe('a rule violation without impact in its run', () => {
     ]);
   });
 
-  test.each([{}, { shrinkRuns: 0 }, { shrinkRuns: 1 }, { shrinkSeconds: 0 }])(
+  test.each([{}, { shrinkRuns: 0 }, { shrinkRuns: 1 }, { shrinkTime: new ShrinkTime(0) }])(
     'is unsafe if the nodes go on to disagree (limits %j)',
     { tags: 'long' },
     async (limits) => {

@@ -1,17 +1,9 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { CLUSTER_DEFAULTS } from '../options.js';
 import { UserShrinkBudget } from './budget.js';
 
 const budgetWith = (options = {}) =>
   new UserShrinkBudget({ ...CLUSTER_DEFAULTS, ...options }, () => {});
-
-test('time ends shrinking only if the user has limited it', () => {
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  onTestFinished(() => clock.mockRestore());
-  const budgets = [budgetWith(), budgetWith({ shrinkSeconds: 60 })];
-  clock.mockReturnValue(600_000);
-  expect(budgets.map((budget) => budget.claimRun(0))).toEqual([true, false]);
-});
 
 test('long trials end shrinking, and raising --shrink-runs lets it continue', () => {
   const budget = budgetWith();

@@ -32,11 +32,10 @@ export interface ShrinkBudget {
   readonly progress: (text: string) => void;
 }
 
-/** What `--shrink-runs` and `--shrink-seconds` allow for one failure. */
+/** What `--shrink-runs` allows for one failure, within its part of `--shrink-seconds`. */
 export class UserShrinkBudget implements ShrinkBudget {
   reachedLimit: ShrinkLimit | undefined;
   private runCount = 0;
-  private readonly startMs = performance.now();
 
   constructor(
     private readonly options: ClusterOptions,
@@ -54,10 +53,10 @@ export class UserShrinkBudget implements ShrinkBudget {
   }
 
   private findReachedLimit(spentWork: number): ShrinkLimit | undefined {
-    const { shrinkRuns, shrinkSeconds, isLate } = this.options;
+    const { shrinkRuns, shrinkTime, isLate } = this.options;
     const maxWork = STEPS_PER_RUN * Math.max(shrinkRuns, CLUSTER_DEFAULTS.shrinkRuns);
     if (this.runCount >= shrinkRuns || spentWork >= maxWork) return 'shrink-runs';
-    if (performance.now() - this.startMs >= 1000 * shrinkSeconds) return 'shrink-seconds';
+    if (shrinkTime?.isUp() === true) return 'shrink-seconds';
     return isLate(SHRINKING_TIME_SHARE) ? 'max-seconds' : undefined;
   }
 }
