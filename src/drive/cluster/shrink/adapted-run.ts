@@ -28,7 +28,7 @@ export interface Step {
 }
 
 /** The origin of the messages that nodes send when the cluster starts. */
-const START = -1;
+export const START = -1;
 
 /**
  * Which message a step uses. `content`: the oldest equal one, as in a replay, or else the nearest.
@@ -43,13 +43,13 @@ export type Matching = 'content' | 'origin' | 'substitute' | 'burst' | 'saved';
 /** Below this similarity, two messages are probably of different kinds. */
 const MIN_SUBSTITUTE_SIMILARITY = 0.6;
 
-interface SentMessage extends Envelope {
+export interface SentMessage extends Envelope {
   readonly origin: number;
   /** The id of the planned step, which differs from `origin` in a burst. */
   readonly plannedOrigin: number;
 }
 
-const linkOf = ({ from, to }: Envelope): string => `${from}>${to}`;
+export const linkOf = ({ from, to }: Envelope): string => `${from}>${to}`;
 
 /** How many steps ahead a saved schedule can reserve a message. It keeps long replays fast. */
 const MAX_RESERVING_STEPS = 200;
@@ -80,6 +80,8 @@ function findSavedMessage(
 export class AdaptedRun {
   /** The steps that were possible, with their exact messages. */
   readonly performedSteps: Step[] = [];
+  /** Includes those that never arrived. */
+  readonly sentMessages: SentMessage[] = [];
   /** The messages in flight on each link, oldest first. */
   private readonly links = new Map<string, SentMessage[]>();
   /** For each link, the origins of the messages that the planned steps use. */
@@ -113,6 +115,7 @@ export class AdaptedRun {
       const sender = this.performedSteps.at(-1);
       if (sender !== undefined) sender.hasSent = true;
       this.messagesOn(sentMessage).push(sentMessage);
+      this.sentMessages.push(sentMessage);
     };
     cluster.inFlightMessages.forEach(onSend);
     cluster.listener = { onSend, onTimer: () => undefined };

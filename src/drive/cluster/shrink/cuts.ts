@@ -56,6 +56,25 @@ export function lastDeadEnds(
   return ids.slice(0, count);
 }
 
+/** Returns the ids of each series of dead ends in which a node gets one kind of input, latest first. */
+export function listRepeats(steps: readonly Step[]): number[][] {
+  const origins = new Set(steps.map(({ origin }) => origin));
+  const allSeries: number[][] = [];
+  const openByNode = new Map<string | null, { readonly kind: unknown; readonly ids: number[] }>();
+  for (const { id, action } of steps.slice(0, -1).reverse()) {
+    const [node, kind] = [actingNode(action), inputKindOf(action)];
+    const open = openByNode.get(node);
+    if (origins.has(id)) openByNode.delete(node);
+    else if (open !== undefined && open.kind === kind) open.ids.push(id);
+    else {
+      const ids = [id];
+      allSeries.push(ids);
+      openByNode.set(node, { kind, ids });
+    }
+  }
+  return allSeries.filter((ids) => ids.length > 1);
+}
+
 /** Deliveries of messages that a later one on their link has overtaken. Nodes ignore most of them. */
 const overtaken: Group = (steps) => {
   const positions = new Map<number | undefined, number>(steps.map(({ id }, index) => [id, index]));

@@ -136,3 +136,33 @@ test('a crash becomes a plain one if the failure needs no unsynced write', async
   const shrunk = await shrinkSchedule(harness, run, target, budget);
   expect(shrunk.run.actions).toContainEqual({ do: 'crash', node: 'n1' });
 });
+
+test('the steps of a chain of messages do not each cost a trial', async () => {
+  // A request passes 20 times between n1 and n2, and is then decided.
+  const harness = await createThreeNodeHarness({
+    disks: 'names',
+    createNode: () => ({
+      propose: (value) => ({ out: [{ to: 'n2', message: { kind: 'first', value, hops: 1 } }] }),
+      deliver: (message, from) => {
+        const { value, hops } = message as { value: string; hops: number };
+        return hops === 20
+          ? { events: [{ kind: 'decided', value }] }
+          : { out: [{ to: from, message: { kind: `after ${hops}`, value, hops: hops + 1 } }] };
+      },
+    }),
+  });
+  const run = await harness.run(function* (cluster): Generator<NodeAction> {
+    for (const value of ['x', 'y']) {
+      yield { do: 'propose', node: 'n1', value };
+      while (cluster.inFlightMessages.length > 0) {
+        const { from, to, message } = cluster.inFlightMessages[0]!;
+        yield { do: 'deliver', from, to, message };
+      }
+    }
+  }, 'consensus');
+  const target = targetFor({ failureKind: 'consensus', run });
+  const budget = new UserShrinkBudget(harness.options, () => {});
+  const shrunk = await shrinkSchedule(harness, run, target, budget);
+  expect(shrunk.run.actions).toHaveLength(42);
+  expect(shrunk.runCount).toBeLessThan(10);
+});

@@ -4,7 +4,8 @@
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
  * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
- * the actions to remove from a plan (plan.ts), and smaller-cluster.ts the nodes.
+ * the actions to remove from a plan (plan.ts), and smaller-cluster.ts the nodes. forecast.ts tells
+ * which trials are not worth a run.
  */
 
 import type { Finding } from '../../../check/rules/finding.js';
@@ -23,7 +24,8 @@ import type { StopCondition } from '../trace-recorder.js';
 import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
 import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
 import { causalPast } from './causal-past.js';
-import { CutChooser, lastDeadEnds } from './cuts.js';
+import { CutChooser, lastDeadEnds, listRepeats } from './cuts.js';
+import { Forecast, keyOfPlan } from './forecast.js';
 import { mergeTicks, withCrashesAfterSteps } from './plan.js';
 import { listMerges, listRemovals, renameNodes } from './smaller-cluster.js';
 
@@ -105,6 +107,9 @@ function costOfAction(action: NodeAction): number {
 const costOf = (steps: readonly Step[]): number =>
   steps.reduce((cost, { action }) => cost + costOfAction(action), 0);
 
+/** A cut that is not worth a run takes nothing from the budget, so this bounds the time for those. */
+const MAX_PATIENCE = 1000;
+
 /** The failed cuts in a row after which shrinking ends. A long schedule is worth many more. */
 const patienceFor = ({ length }: readonly Step[]): number => Math.floor(length ** 2 / 8);
 
@@ -123,6 +128,12 @@ class Shrinker {
   private readonly cuts = new CutChooser();
   /** The trials since the last success. */
   private readonly failedTrials = new Set<string>();
+  private forecast = new Forecast([], []);
+  /** The step at which the shortest run fails, unless it is stuck. */
+  private failingId: number | undefined;
+  /** The dead ends that the latest pass over them could not remove, and the cost at its end. */
+  private readonly neededIds = new Set<number>();
+  private costAfterDeadEnds: number | undefined;
   private cost = Infinity;
   private runCount = 0;
   private spentWork = 0;
@@ -162,11 +173,12 @@ class Shrinker {
       await this.loseKeptWrites();
       await this.removeSingleFaults();
       await this.removeDeadEnds();
+      await this.removeRepeats();
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
       await this.useSmallerCluster(listMerges);
       await this.resetSettings();
-      if (this.cost === costBefore) await this.removeChunks(Infinity);
+      if (this.cost === costBefore) await this.removeChunks(MAX_PATIENCE, SHORT_SCHEDULE_STEPS);
     }
     if (this.runCount > 0) await this.removeKindsOfFault();
   }
@@ -200,7 +212,7 @@ class Shrinker {
     // The nodes that are down in a stall could be a majority of a smaller cluster.
     if (nodes.length <= size || this.run.stuckNode !== null || this.isStopped) return;
     for (const names of listRenamings(nodes, size))
-      if (await this.trySteps(renameNodes(this.steps, names), 'substitute', size))
+      if (await this.trySteps(renameNodes(this.steps, names), 'substitute', { nodeCount: size }))
         return this.keepCausalPast();
   }
 
@@ -277,15 +289,28 @@ class Shrinker {
    * request. Needless steps come in rounds, so each success doubles the next cut.
    */
   private async removeDeadEnds(): Promise<void> {
-    const neededIds = new Set<number>();
+    const { neededIds } = this;
+    if (this.cost === this.costAfterDeadEnds) return;
+    neededIds.clear();
     for (let size = 1; !this.isStopped;) {
       const ids = lastDeadEnds(this.steps, neededIds, size);
-      if (ids.length === 0) return;
+      if (ids.length === 0) break;
       const steps = without(this.steps, ({ id }) => ids.includes(id));
       if (await this.trySteps(steps, 'substitute')) size *= 2;
       else if (ids.length > 1) size = 1;
       else neededIds.add(ids[0]!);
     }
+    this.costAfterDeadEnds = this.cost;
+  }
+
+  /** The ticks of a timeout, or the replies to a broadcast, may go together although each is needed. */
+  private async removeRepeats(): Promise<void> {
+    for (const ids of listRepeats(this.steps))
+      await this.trySteps(
+        without(this.steps, ({ id }) => ids.includes(id)),
+        'substitute',
+        { neededIds: new Set() },
+      );
   }
 
   /** A crash stays within a step only if the failure needs it there. */
@@ -347,15 +372,21 @@ class Shrinker {
     return mergeTicks(steps.filter(({ action }) => keepsLosses || action.do !== 'drop'));
   }
 
+  /** Runs the steps, unless they have been tried or are unlikely to fail. */
   private async trySteps(
     steps: readonly Step[],
     matching: Matching,
-    nodeCount = this.run.cluster.nodes.length,
+    { nodeCount = this.run.cluster.nodes.length, neededIds = this.neededIds } = {},
   ): Promise<boolean> {
-    const key = `${matching} ${nodeCount} ${steps.map(({ id, action }) => [id, actingNode(action)]).join()}`;
-    const isSamePlan =
-      steps.length === this.steps.length && nodeCount === this.run.cluster.nodes.length;
-    if (isSamePlan || this.failedTrials.has(key)) return false;
+    const { forecast, failingId } = this;
+    const isSameSize = nodeCount === this.run.cluster.nodes.length;
+    if (this.isStopped || (isSameSize && steps.length === this.steps.length)) return false;
+    // With smaller quorums, other steps send the messages.
+    const lostIds = isSameSize ? forecast.findLostSteps(steps, matching) : new Set<number>();
+    const losesFailure = failingId !== undefined && lostIds.has(failingId);
+    if (losesFailure || forecast.breaksChain(lostIds, neededIds)) return false;
+    const key = `${matching} ${nodeCount} ${keyOfPlan(steps.filter(({ id }) => !lostIds.has(id)))}`;
+    if (this.failedTrials.has(key)) return false;
     this.failedTrials.add(key);
     return this.claimTrial() && this.runSteps(steps, matching, { ...this.setup, nodes: nodeCount });
   }
@@ -396,7 +427,16 @@ class Shrinker {
     [this.run, this.performedSteps, this.cost] = [run, adaptedRun.performedSteps, cost];
     // The original run may have needless losses, which only a trial can remove.
     this.steps = matching === 'content' ? this.performedSteps : this.planOf(this.performedSteps);
+    this.forecast = new Forecast(this.steps, adaptedRun.sentMessages);
+    this.failingId = this.findFailingStep()?.id;
     this.onShorter?.(this.result);
     return true;
+  }
+
+  private findFailingStep(): Step | undefined {
+    const { run, target, performedSteps } = this;
+    const finding = target.findingOf(run);
+    if (finding !== undefined) return performedSteps[run.cluster.recorder.stepOf(finding)];
+    return target.isAtLastAction === true ? performedSteps.at(-1) : undefined;
   }
 }
