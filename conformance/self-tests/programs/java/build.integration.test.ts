@@ -1,10 +1,11 @@
 // How `--program` finds and compiles a Java program.
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { findJdk } from '../../../../src/cli/drive/program/jdk.js';
+import { prepareProgram } from '../../../../src/cli/drive/program/program.js';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { canRunJava } from './jdk.js';
@@ -54,6 +55,26 @@ describe.runIf(canRunJava)('a Java program', { timeout: 120_000 }, () => {
       'Broken.java': 'not Java',
     });
     expect(drive(project, 'test/Adapter.java')).toEqual(UNSAFE);
+  });
+
+  test("is kept with the layer in the user's cache, until a source changes", async () => {
+    const home = temporaryFolder();
+    vi.stubEnv('XDG_CACHE_HOME', home);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const cache = join(home, 'paxcheck/java');
+    const listEntries = () => readdirSync(cache).map((name) => statSync(join(cache, name)).ino);
+    const cwd = projectWith({ 'Adapter.java': adapter('//SOURCES .'), 'Main.java': main() });
+    const prepare = () => prepareProgram(join(cwd, 'Adapter.java'));
+
+    await Promise.all([prepare(), prepare()]);
+    const entries = listEntries();
+    expect(entries).toHaveLength(3); // the layer, the patches and the program
+    await prepare();
+    expect(listEntries()).toEqual(entries);
+    expect(drive(cwd)).toEqual(UNSAFE);
+
+    writeFileSync(join(cwd, 'Main.java'), main().replace('println', 'printIn'));
+    await expect(prepare()).rejects.toThrow('printIn');
   });
 
   test('needs its own build if a source is not UTF-8', () => {
