@@ -90,14 +90,16 @@ final class FileLog {
 
   /** Ends the step. Returns null if it has no operations. */
   Json.Text take(int maxBytes) {
+    if (operations.isEmpty() && !hasGivenUp) {
+      return null;
+    }
     String list = Json.write(operations);
-    if (hasGivenUp || (size() > 0 && list.length() > maxBytes)) {
+    if (hasGivenUp || list.length() > maxBytes) {
       list = Json.write(List.of(Json.object("do", "unlisted", "out", 0, "events", 0)));
     }
-    final boolean isEmpty = operations.isEmpty() && !hasGivenUp;
     operations.clear();
     dataBytes = 0;
     hasGivenUp = false;
-    return isEmpty ? null : new Json.Text(list);
+    return new Json.Text(list);
   }
 }

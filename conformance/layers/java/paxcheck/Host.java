@@ -23,6 +23,7 @@ final class Host {
   private final Map<String, Object> newTimers = new LinkedHashMap<>();
   private final List<Json.Text> out = new ArrayList<>();
   private final List<Json.Text> events = new ArrayList<>();
+  private int sentBytes;
 
   Host(Machine machine, Map<String, Object> init) {
     this.machine = machine;
@@ -48,6 +49,7 @@ final class Host {
     hasSent = true;
     Object message = Json.object("type", label.kind(), "text", label.text(), "wire", wire);
     out.add(new Json.Text(Json.write(Json.object("to", to, "message", message))));
+    sentBytes += out.getLast().json().length();
   }
 
   void report(Map<String, Object> event) {
@@ -87,7 +89,7 @@ final class Host {
   }
 
   int countSentBytes() {
-    return out.stream().mapToInt(message -> message.json().length()).sum();
+    return sentBytes;
   }
 
   Map<String, Object> takeOutput() {
@@ -95,6 +97,7 @@ final class Host {
     answer.put("events", List.copyOf(events));
     answer.put("timers", List.copyOf(newTimers.values()));
     out.clear();
+    sentBytes = 0;
     events.clear();
     newTimers.clear();
     return answer;

@@ -78,6 +78,16 @@ final class Json {
   }
 
   private String readString() {
+    int quote = text.indexOf('"', position);
+    if (text.indexOf('\\', position, quote) >= 0) {
+      return readEscapedString();
+    }
+    String plain = text.substring(position, quote);
+    position = quote + 1;
+    return plain;
+  }
+
+  private String readEscapedString() {
     var string = new StringBuilder();
     while (!skips('"')) {
       if (!skips('\\')) {
@@ -118,6 +128,7 @@ final class Json {
     }
     switch (value) {
       case null -> out.append("null");
+      case String string -> writeString(string, out);
       case Text written -> out.append(written.json());
       case Boolean _, Number _ -> out.append(value);
       case Enum<?> constant -> writeString(constant.name(), out);
@@ -151,15 +162,19 @@ final class Json {
 
   private static void writeString(String string, StringBuilder out) {
     out.append('"');
+    int copied = 0;
     for (int i = 0; i < string.length(); i++) {
       char next = string.charAt(i);
       if (next < ' ' || next > '~') {
+        out.append(string, copied, i);
         out.append("\\u").append(Integer.toHexString(0x10000 | next), 1, 5);
-      } else {
-        out.append(next == '"' || next == '\\' ? "\\" : "").append(next);
+        copied = i + 1;
+      } else if (next == '"' || next == '\\') {
+        out.append(string, copied, i).append('\\');
+        copied = i;
       }
     }
-    out.append('"');
+    out.append(string.substring(copied)).append('"');
   }
 
   private static List<Object> itemsOf(Object array) {

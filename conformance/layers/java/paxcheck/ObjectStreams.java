@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /** Shows what an ObjectOutputStream has written, with classes and fields, and runs no code. */
 final class ObjectStreams {
@@ -41,6 +42,10 @@ final class ObjectStreams {
   /** The fields in which the JDK's boxes, exceptions and wrappers of collections keep contents. */
   private static final List<String> CONTENTS =
       List.of("value", "detailMessage", "c", "m", "a", "al", "element", "elementData");
+
+  private static final Pattern WORD = Pattern.compile("[\\w-]+");
+  private static final Pattern MAP = Pattern.compile(".*(Map|table)");
+  private static final Pattern COLLECTION = Pattern.compile(".*(List|Set|Queue|Deque|Ser)");
 
   private record Field(char code, String name) {}
 
@@ -124,8 +129,8 @@ final class ObjectStreams {
     }
     Shown all = join(objects, "", " ", "", "");
     String kind = all.constant().isEmpty() ? all.classes() : all.constant();
-    return new Label(
-        objects.getFirst().text().matches("[\\w-]+") ? BEGINS_WITH_NAME : kind, all.text());
+    boolean isNamed = WORD.matcher(objects.getFirst().text()).matches();
+    return new Label(isNamed ? BEGINS_WITH_NAME : kind, all.text());
   }
 
   private static List<Shown> objectsIn(List<Object> contents) {
@@ -296,10 +301,10 @@ final class ObjectStreams {
     if (value != null) {
       return fill(handle, value);
     }
-    if (own.name().matches(".*(Map|table)")) {
+    if (MAP.matcher(own.name()).matches()) {
       return fill(handle, join(entriesOf(parts), "{", ", ", "}", ""));
     }
-    boolean isCollection = own.name().matches(".*(List|Set|Queue|Deque|Ser)");
+    boolean isCollection = COLLECTION.matcher(own.name()).matches();
     return fill(
         handle, isCollection ? join(parts, "[", ", ", "]", "") : Shown.of(own.simpleName()));
   }

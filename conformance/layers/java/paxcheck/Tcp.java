@@ -1,6 +1,7 @@
 package paxcheck;
 
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -148,7 +149,8 @@ final class Tcp {
   }
 
   void finishStep() {
-    toFlush.stream().filter(connection -> !connection.isBroken).forEach(Connection::flush);
+    toFlush.removeIf(connection -> connection.isBroken);
+    toFlush.forEach(Connection::flush);
     toFlush.clear();
     watched.removeIf(Connection::isFinished);
     keepTimer("tcp-retry", RETRY_MS, true);
@@ -172,6 +174,8 @@ final class Tcp {
   }
 
   private List<Connection> listWatched(boolean needsAnswer) {
-    return watched.stream().filter(connection -> connection.needsAnswer == needsAnswer).toList();
+    List<Connection> found = new ArrayList<>(watched);
+    found.removeIf(connection -> connection.needsAnswer != needsAnswer);
+    return found;
   }
 }
