@@ -35,6 +35,8 @@ var prologues = []prologue{
 	// A loop that sleeps for nanoseconds would need ages to reach a timeout.
 	{"runtime", "timeSleep", "if IsHosted() && $1 > 0 && $1 < 1e6 { $1 += 1e6 }"},
 	{"runtime", "GOMAXPROCS", "if IsHosted() { return 1 }"},
+	{"runtime", "defaultGOMAXPROCSInit", "return"},
+	{"runtime", "gcComputeStartingStackSize", "return"},
 	{"runtime", "chansend1", "ReachLock()"},
 	{"runtime", "chanrecv1", "ReachLock()"},
 	{"runtime", "chanrecv2", "ReachLock()"},
@@ -143,7 +145,10 @@ var programEdits = []edit{
 	{"runtime/proc.go", "fn := main_main", "fn := Hosted.Main"},
 	// Each start is a short process, which needs one processor and no frequent preemption.
 	{"runtime/proc.go", "procs = defaultGOMAXPROCS(numCPUStartup)", "procs, sched.customGOMAXPROCS = 1, true"},
-	{"runtime/proc.go", "usleep(delay)", "usleep(10 * 1000)"},
+	{"runtime/proc.go", "usleep(delay)", "usleep(100 * 1000)"},
+	// Copying stacks as they grow would cost more than the pages that a larger one never touches.
+	{"runtime/proc.go", "newg = malg(stackMin)", "newg = malg(int32(startingStackSize))"},
+	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = 16 << 10"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
 	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; $0"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e, true) }; $0"},

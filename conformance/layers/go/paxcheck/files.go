@@ -41,7 +41,7 @@ func newFiles(home string, removed map[string]bool) *files {
 	panicOnError(os.Chdir(home))
 	home, err := syscall.Getwd() // without symbolic links, as the system will report it
 	panicOnError(err)
-	f := &files{overlay{home, map[string]bool{}, oldState{}, fileTimes{}}, project, map[int]openFile{}, newJournal(home)}
+	f := &files{overlay{home, map[string]bool{}, oldState{}, fileTimes{}}, project, map[int]openFile{}, &journal{home: home}}
 	maps.Copy(f.removed, removed)
 	syscall.Hosted.List = func(folder int) (names []string, err error) {
 		runtime.AsLayer(func() { names, err = f.list(f.placeOf(folder)) })

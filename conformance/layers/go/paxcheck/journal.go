@@ -31,17 +31,22 @@ var unlisted = fileOperation{Do: "unlisted"}
 
 // A journal lists a step's operations on the node's files, from which paxcheck learns what a crash keeps.
 type journal struct {
-	home       string
-	hidesSyncs bool // whether the program may sync without the layer's knowledge
+	home                         string
+	hasSearchedSyncs, hidesSyncs bool // see mayHideSyncs
 
 	operations   []fileOperation
 	dataBytes    int
 	isIncomplete bool // whether the whole step counts as unlisted
 }
 
-// On Linux, package unix makes this one sync in assembly, where nothing intercepts it.
-func newJournal(home string) *journal {
-	return &journal{home: home, hidesSyncs: runtime.GOOS == "linux" && runtime.HasFunction("golang.org/x/sys/unix.Sync")}
+// mayHideSyncs reports whether the program may sync without the layer's knowledge. On Linux, package
+// unix makes one sync in assembly, where nothing intercepts it. The search for it is slow.
+func (j *journal) mayHideSyncs() bool {
+	if !j.hasSearchedSyncs {
+		j.hasSearchedSyncs = true
+		j.hidesSyncs = runtime.GOOS == "linux" && runtime.HasFunction("golang.org/x/sys/unix.Sync")
+	}
+	return j.hidesSyncs
 }
 
 func isKind(status syscall.Stat_t, kind uint32) bool {
@@ -73,7 +78,7 @@ func (j *journal) relative(realPath string) string {
 
 func (j *journal) add(operation fileOperation) {
 	j.dataBytes += len(operation.Data)
-	if j.hidesSyncs || len(j.operations) == maxListedOperations || j.dataBytes > maxListedBytes {
+	if j.mayHideSyncs() || len(j.operations) == maxListedOperations || j.dataBytes > maxListedBytes {
 		j.isIncomplete = true
 	}
 	if !j.isIncomplete {
