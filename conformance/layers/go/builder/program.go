@@ -92,7 +92,8 @@ func (b *programBuild) build() (err error) {
 	if err != nil {
 		return err
 	}
-	output, err := b.goCommand("build", "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-o", b.executable, target).CombinedOutput()
+	// Go caches the executable of "go run", whereas "go build" would link it for each test.
+	output, err := b.goCommand("run", "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-exec=cp", target, b.executable).CombinedOutput()
 	if err != nil {
 		return errors.New(b.withRealPaths(string(output)))
 	}

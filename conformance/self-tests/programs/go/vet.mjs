@@ -15,5 +15,9 @@ renameSync(join(project, '_go.mod'), join(project, 'go.mod'));
 
 const { command } = await buildGoProgram(join(project, 'sample/adapter.go'), project, ['-vet']);
 const builder = join(dirname(command[0]), 'builder');
+cpSync(join(import.meta.dirname, '../../../layers/go/builder'), builder, { recursive: true });
+cpSync(join(import.meta.dirname, '../../../starters/cluster/go/paxoscluster/repeatable'), builder, {
+  recursive: true,
+});
 for (const cwd of [builder, project])
   execFileSync('go', ['vet', './...'], { cwd, stdio: 'inherit' });

@@ -1,7 +1,7 @@
 /** Builds a Go program with its adapter, in a temporary folder. */
 
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { DriverError, createBuildFolder, runTool } from '../../../drive/drive.js';
 import { packagePath } from '../../terminal/shipped.js';
 import {
@@ -20,15 +20,16 @@ const BUILDER_MODULE = 'module builder\n\ngo 1.26.0\n';
 
 const INSTALL_ADVICE = 'Install Go 1.26 or later from go.dev, and put it on the path.';
 
-/** Go compiles a package from one folder, and the installed package may be read-only. */
-function assembleBuilder(folder: string): void {
-  const sources = [
-    ...readdirSync(join(LAYER, 'builder')).map((name) => join(LAYER, 'builder', name)),
-    join(HOST, 'repeatable/main.go'),
-  ];
-  mkdirSync(folder);
-  for (const source of sources) writeFileSync(join(folder, basename(source)), readFileSync(source));
-  writeFileSync(join(folder, 'go.mod'), BUILDER_MODULE);
+/**
+ * Returns the arguments with which `go run` compiles the builder. Go takes a package from one
+ * folder, and caches its executable only while that folder stays the same.
+ */
+function assembleBuilder(overlay: string): string[] {
+  const folder = join(LAYER, 'builder');
+  const main = join(folder, 'main.go');
+  writeFileSync(overlay, JSON.stringify({ Replace: { [main]: join(HOST, 'repeatable/main.go') } }));
+  const names = readdirSync(folder).filter((name) => name.endsWith('.go'));
+  return [`-overlay=${overlay}`, main, ...names.map((name) => join(folder, name))];
 }
 
 /** `flags` go to conformance/layers/go/builder. Throws DriverError. */
@@ -39,7 +40,8 @@ export async function buildGoProgram(
 ): Promise<PreparedProgram> {
   const scratch = createBuildFolder();
   const [builder, executable] = [join(scratch, 'builder'), join(scratch, 'node')];
-  assembleBuilder(builder);
+  mkdirSync(builder);
+  writeFileSync(join(builder, 'go.mod'), BUILDER_MODULE);
   // The builder is a module, and finds out by itself whether the program is one.
   const environment = ['env', 'GO111MODULE=on', `GOTMPDIR=${scratch}`];
   const runGo = (verb: string, ...args: string[]) =>
@@ -55,7 +57,7 @@ export async function buildGoProgram(
   const paths = { layer: LAYER, host: join(HOST, 'host.go'), project, adapter, scratch };
   const { hasSucceeded, stdout, stderr } = await runGo(
     'run',
-    ...['-buildvcs=false', '.', 'program'],
+    ...['-buildvcs=false', ...assembleBuilder(join(builder, 'overlay.json')), 'program'],
     ...Object.entries({ ...paths, o: executable }).map(([flag, path]) => `-${flag}=${path}`),
     ...flags,
   );
