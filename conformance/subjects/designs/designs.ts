@@ -9,6 +9,7 @@ import { instances } from './instances.js';
 import { members } from './members.js';
 import { POLLING_BUGS, polling } from './polling.js';
 import { SCOUTS_SAFETY_BUGS, scouts } from './scouts.js';
+import { viewstamped } from './viewstamped.js';
 
 interface Design {
   readonly name: string;
@@ -70,6 +71,9 @@ export const DESIGNS: readonly Design[] = [
     bug: 'safety',
     create: () => polling(bug),
   })),
+
+  { name: 'viewstamped', create: () => viewstamped() },
+  { name: 'viewstamped old-ack', bug: 'safety', create: () => viewstamped('old-ack') },
 
   { name: 'instances', create: () => instances() },
   { name: 'instances first-vote', bug: 'safety', create: () => instances({ bug: 'first-vote' }) },

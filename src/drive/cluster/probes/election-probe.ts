@@ -28,41 +28,48 @@ async function startRun(
   const sendRequestTo = async (node: string): Promise<void> =>
     network.request(node, harness.nextRequest(cluster));
   const waves = new Waves(network);
-  const members = firstMembersOf(harness.hosts.hello, cluster.layout.leaders);
+  const candidates = firstMembersOf(harness.hosts.hello, cluster.layout.leaders).toReversed();
   const elections = new Elections(waves, { sendRequestTo });
-  return { cluster, waves, elections, sendRequestTo, candidate: members.at(-1)! };
+  return { cluster, waves, elections, sendRequestTo, candidates };
 }
 
 export async function watchElection(
   harness: ClusterHarness,
   timers: TimerRoles,
 ): Promise<Pick<NodeTraits, 'elections' | 'reportsOnlyOutcomes'>> {
-  const { cluster, elections, candidate } = await startRun(harness, 'elections', timers);
-  await elections.electWithoutFaults(candidate);
+  const { cluster, elections, candidates } = await startRun(harness, 'elections', timers);
+  await elections.electWithoutFaults(candidates[0]!);
   if (harness.startAllowance.unfinishedProbes.has('elections')) return {};
   const reportsBallots = cluster.recorder.events.some(({ kind }) => BALLOT_KINDS.includes(kind));
   return { elections: elections.style, ...(!reportsBallots && { reportsOnlyOutcomes: true }) };
 }
 
-/** Returns true if a bare majority completes a request only with timeouts after its broadcasts. */
+/**
+ * Returns true if a bare majority completes a request only with timeouts after its broadcasts. Every
+ * candidate must fail without them, because a timeout also helps one whose turn to lead has not come.
+ */
 export async function watchMajority(
   harness: ClusterHarness,
   timers: TimerRoles,
   pace: Pace,
 ): Promise<boolean> {
-  async function serves(tried: Pace): Promise<boolean> {
+  let candidateCount = 1;
+  async function serves(tried: Pace, candidateIndex: number): Promise<boolean> {
     const run = await startRun(harness, 'a bare majority', timers, tried);
     const { layout, recorder, profile } = run.cluster;
-    const group = layout.groupOf([run.candidate, ...layout.acceptors], layout.majority);
-    await run.elections.campaign(run.candidate);
+    const candidate = run.candidates[candidateIndex]!;
+    candidateCount = run.candidates.length;
+    const group = layout.groupOf([candidate, ...layout.acceptors], layout.majority);
+    await run.elections.campaign(candidate);
     await run.waves.spread(group, ALL_WAVES);
-    await run.sendRequestTo(run.candidate);
+    await run.sendRequestTo(candidate);
     await run.waves.spread(group, ALL_WAVES);
     return recorder.events.some(({ kind }) => profile.completionKinds.includes(kind));
   }
   // A majority is no fast quorum, so its timeout would start another ballot.
   if (driveProfileOf(harness.hosts.hello).hasFastBallots) return false;
-  if ((await serves(pace)) || harness.startAllowance.unfinishedProbes.has('a bare majority'))
-    return false;
-  return serves({ ...pace, needsTimeouts: true });
+  const { unfinishedProbes } = harness.startAllowance;
+  for (let index = 0; index < candidateCount; index++)
+    if ((await serves(pace, index)) || unfinishedProbes.has('a bare majority')) return false;
+  return serves({ ...pace, needsTimeouts: true }, 0);
 }
