@@ -1,0 +1,3 @@
+module retries
+
+go 1.27
