@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { viewstamped } from '../../../../conformance/subjects/designs/viewstamped.js';
 import { fastNode } from '../../../../conformance/subjects/fast/node.js';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
@@ -57,7 +58,7 @@ const traitsOf = async (module: NodeModule) => learnTraits(await createThreeNode
 test('only a leader that waits for more than a majority needs timeouts', async () => {
   const waiting = waitingForAll(nodeModule('right'));
   expect((await traitsOf(waiting)).pace).toHaveProperty('needsTimeouts', true);
-  for (const eager of [nodeModule('right'), logModule(), fastNode('right')])
+  for (const eager of [nodeModule('right'), logModule(), fastNode('right'), viewstamped()])
     expect((await traitsOf(eager)).pace?.needsTimeouts).toBeUndefined();
 });
 
@@ -93,9 +94,10 @@ test('in runs of leaderships, those timeouts let its bug show', async () => {
 
 test('in a contest, they let its first proposal fall short', async () => {
   const [given, withheld] = await countRuns('ballots', ({ cluster }) => {
-    const { events } = cluster.recorder;
-    const firstLeader = events.find(({ kind }) => kind === 'accept')?.at;
-    return events.find(({ kind }) => kind === 'decided')?.at !== firstLeader;
+    const kinds = cluster.recorder.events
+      .map(({ kind }) => kind)
+      .filter((kind) => ['accept', 'accepted', 'decided'].includes(kind));
+    return kinds.slice(0, 3).join() === 'accept,accepted,accept';
   });
   expect(given).toBeGreaterThan(withheld!);
 });

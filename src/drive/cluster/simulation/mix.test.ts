@@ -39,16 +39,16 @@ test.each(
 });
 
 test.each([
-  ['single-decree Paxos', 30, () => nodeModule('right')],
-  ['a log with a prepare for each slot, by blocking calls', 30, () => oneByOne(instances())],
+  ['single-decree Paxos', 50, () => nodeModule('right')],
+  ['a log with a prepare for each slot, by blocking calls', 50, () => oneByOne(instances())],
   ['Multi-Paxos', 0, () => logModule()],
-])('if %s reports only decisions, %i of 60 runs are contests', async (_, expected, create) => {
+])('if %s reports only decisions, %i of 80 runs are contests', async (_, expected, create) => {
   const harness = await createThreeNodeHarness(reportingOnlyDecisions(create()));
   harness.traits = await learnTraits(harness);
-  const numbers = INDEXES.slice(0, 60).map((index) =>
+  const numbers = Array.from({ length: 80 }, (_, index) =>
     runNumberAt(harness, { number: 1, shardCount: 1 }, index),
   );
-  expect(new Set(numbers).size).toBe(60);
+  expect(new Set(numbers).size).toBe(80);
   expect(numbers.filter((run) => parseRunNumber(run).kind === 'ballots')).toHaveLength(expected);
 });
 

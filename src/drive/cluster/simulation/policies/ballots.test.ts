@@ -76,8 +76,8 @@ test(
 );
 
 test.for([
-  ['late-promise', 11],
-  ['counts-twice', 10],
+  ['late-promise', 31],
+  ['counts-twice', 11],
 ] as const)(
   'the bug %s is found by its decisions, shrunk and replayed [agreement]',
   { tags: 'long' },

@@ -38,6 +38,8 @@ export interface RunPlan extends ClientSettings {
   readonly livenessRate?: number;
   /** Set if no part may play its script instead. */
   readonly isIrreplaceable?: true;
+  /** Set if the policy plays a script itself, which parts must neither replace nor upset. */
+  readonly isScripted?: true;
   readonly play: Play;
 }
 
