@@ -3,12 +3,14 @@
 Arguments: the folder of paxos_host.py, and the adapter's file.
 """
 
+import gc
 import os
 import sys
 from types import ModuleType
 
 
 def main(host_folder: str, adapter: str) -> None:
+    gc.disable()  # the imports leave little garbage
     sys.path[:1] = [os.path.dirname(os.path.abspath(__file__)), host_folder]
     from paxos_program.tracebacks import format_error
 

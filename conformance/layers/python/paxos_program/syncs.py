@@ -6,7 +6,6 @@ import fcntl
 import os
 import posix
 import stat
-import sys
 from os import access, fstat
 from typing import Any
 
@@ -43,15 +42,15 @@ def _sync_all() -> None:
         journal.note("sync")
 
 
-def _watch_ctypes(event: str, arguments: tuple[Any, ...]) -> None:
-    if event == "ctypes.dlsym" and arguments[1] in _C_FUNCTIONS:
+def note_c_function(name: object) -> None:
+    """The program has looked it up through ctypes."""
+    if name in _C_FUNCTIONS:
         journal.misses_syncs = True
         if overlay.root:
             journal.note_unlisted()
 
 
 def install() -> Replacements:
-    sys.addaudithook(_watch_ctypes)
     simulations = {"fsync": sync_file, "fdatasync": sync_file, "sync": _sync_all}
     known = {name: call for name, call in simulations.items() if name in vars(os)}
     override(posix, **known)
