@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import sys
 from base64 import b64encode
 from collections.abc import Iterator
 
@@ -106,7 +107,9 @@ def to_relative(own_path: str) -> str:
 
 
 def _is_in_fallback_database() -> bool:
-    return any(code.co_filename == _FALLBACK_DATABASE for code in walk_codes())
+    return "dbm.dumb" in sys.modules and any(
+        code.co_filename == _FALLBACK_DATABASE for code in walk_codes()
+    )
 
 
 journal = Journal()
