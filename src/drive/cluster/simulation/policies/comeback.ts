@@ -73,6 +73,11 @@ export class Comeback {
     this.proposer = random.pick(layout.leaders);
   }
 
+  /** True once two leaders have decided, after which the other nodes can add nothing. */
+  get isSettled(): boolean {
+    return this.winners.length > 1;
+  }
+
   async play(): Promise<void> {
     const { network, random, proposer } = this;
     const plot = random.pick(PLOTS);
@@ -87,7 +92,7 @@ export class Comeback {
       ? [...rivalsVoters, ...this.avoiding(ownVoters)]
       : this.avoiding(ownVoters, rivalsVoters);
     await this.succeed(proposer, order, 1);
-    if (this.winners.length < 2) await this.challenge();
+    if (!this.isSettled) await this.challenge();
   }
 
   /** Returns the nodes that its proposal has reached. */

@@ -80,29 +80,28 @@ export class Phases {
     isRetry = false,
   ): Promise<Election> {
     const { network, mail } = this;
-    // On TCP, the calls to the other nodes may be waiting for their connections.
-    const fewestCalls = network.pace.callsOneByOne ? 1 : Math.max(1, this.layout.majority - 1);
-    const hasGoneOn = (): boolean => mail.outbox.length >= fewestCalls;
     mail.outbox = [];
     this.outdatedReplyCount = mail.oldReplies.length;
     if (!(await network.waitFor('campaign', leader))) await this.sendRequest(leader);
     const electors = this.majorityOf(leader, order);
     const group = isShort === true ? electors.slice(0, -1) : electors;
     const hasSpares = this.savesReplies && this.random.chance(this.faults.oldReplyRate ?? 0);
-    const { calls } = await this.play(leader, group, hasGoneOn, hasSpares);
+    const { calls } = await this.play(leader, group, hasSpares);
     // A leader that prepares ahead of its requests may have nothing to propose yet.
     if (mail.outbox.length === 0 && network.cluster.profile.hasSlots && isRetry)
       await this.sendRequest(leader);
-    return { electors, isWon: hasGoneOn() && !this.hasCampaignedAgain(calls) };
+    return { electors, isWon: this.hasGoneOn && !this.hasCampaignedAgain(calls) };
   }
 
   /** Delivers the proposal in the outbox to these nodes, or to as many as the leader needs. */
   async propose(leader: string, group: readonly string[]): Promise<Proposal> {
     const { mail } = this;
     const { completionCount } = mail;
-    const hasCompleted = (): boolean => mail.completionCount > completionCount;
-    const { calls, reached } = await this.play(leader, group, hasCompleted);
-    return { calls, voters: reached, hasSucceeded: hasCompleted() };
+    const { calls, reached } = await this.play(leader, group);
+    // A leader may report its decision only once it has announced it to itself.
+    if (mail.completionCount === completionCount && this.hasGoneOn)
+      await mail.inform(mail.outbox.filter(({ to }) => to === leader));
+    return { calls, voters: reached, hasSucceeded: mail.completionCount > completionCount };
   }
 
   async sendRequest(leader: string): Promise<void> {
@@ -150,17 +149,17 @@ export class Phases {
   private async play(
     leader: string,
     group: readonly string[],
-    hasGoneOn: () => boolean,
     hasSpares = false,
   ): Promise<{ calls: InFlightMessage[]; reached: readonly string[] }> {
     const { network, mail, random, faults } = this;
+    const { completionCount } = mail;
     const calls = mail.outbox.splice(0);
     if (random.chance(faults.oldReplyRate ?? 0)) await this.deliverOldReplies(leader, calls);
     // Later, the next phase's calls could travel with them.
     if (hasSpares) await this.collectSpareReplies(calls, group);
     for (const [index, node] of group.entries()) {
-      if (!network.pace.callsOneByOne && hasGoneOn())
-        return { calls, reached: group.slice(0, index) };
+      const isOver = this.hasGoneOn || mail.completionCount > completionCount;
+      if (isOver && !network.pace.callsOneByOne) return { calls, reached: group.slice(0, index) };
       await this.exchange(calls, [node]);
     }
     const isKeptWaiting = calls.length > 0 && mail.outbox.length === 0;
@@ -178,6 +177,12 @@ export class Phases {
       if (hasSpares) await this.collectSpareReplies([next], group);
     }
     return { calls, reached: group };
+  }
+
+  /** On TCP, a broadcast may lack the nodes whose connections are not open yet. */
+  private get hasGoneOn(): boolean {
+    const fewestCalls = this.network.pace.callsOneByOne ? 1 : Math.max(1, this.layout.majority - 1);
+    return this.mail.outbox.length >= fewestCalls;
   }
 
   /** Some leaders start their next ballot as soon as one is refused, which is no proposal. */
