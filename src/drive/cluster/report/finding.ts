@@ -55,6 +55,8 @@ type Harm =
       readonly trials: number;
       /** The number of other runs, judged by their outcomes alone, that had no harm. */
       readonly searchedRuns?: number;
+      /** Set if this limit has ended the search for harm. */
+      readonly stoppedBy?: 'shrink-seconds';
       /** The numbers of the reported events from which the verdict follows. */
       readonly restsOn: readonly number[];
     };
@@ -301,7 +303,8 @@ function primaryFindingOf(failure: ReportedFailure): Finding | undefined {
   return same ?? first ?? findings[0] ?? triggering;
 }
 
-function harmOf({ run, harmlessTrials = 0, searchedRuns }: ReportedFailure, cause: Finding): Harm {
+function harmOf(failure: ReportedFailure, cause: Finding): Harm {
+  const { run, harmlessTrials = 0, searchedRuns, isHarmSearchCutShort } = failure;
   const harm = findHarm(run);
   if (harm === undefined) {
     const restsOn = [...new Set([...cause.because, cause.line])].sort((a, b) => a - b);
@@ -309,6 +312,7 @@ function harmOf({ run, harmlessTrials = 0, searchedRuns }: ReportedFailure, caus
       observed: false,
       trials: harmlessTrials,
       ...(searchedRuns !== undefined && { searchedRuns }),
+      ...(isHarmSearchCutShort && { stoppedBy: 'shrink-seconds' }),
       restsOn,
     };
   }

@@ -4,6 +4,8 @@ import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
+import { describeClusterReport } from '../report/report-text.js';
+import { composeClusterReport } from '../report/report.js';
 import { ShrinkTime } from '../shrink/time.js';
 import { driveClusterModule } from './drive.js';
 import { findingIdOf } from './failures.js';
@@ -84,6 +86,15 @@ test('shrinking and the search for harm share the time of an unsafe verdict', as
   expect(seconds).toBe(0);
   // One run has found the failure, and one has checked that it recurs.
   expect(totalSeconds).toBe(20 + 2);
+});
+
+test('the report names the limit that has ended the search for harm', async () => {
+  const { harness, triage } = await examine([['breaks-promise']], {}, 0);
+  const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
+  const report = composeClusterReport({ harness, coverage, failures: triage.reportedFailures });
+  expect(describeClusterReport(report).join('\n')).toMatch(
+    /Not confirmed.*\s+The search for harm stopped .* raise --shrink-seconds/,
+  );
 });
 
 test('the search for harm gets the time that shrinking has left', async () => {
