@@ -6,7 +6,13 @@ import { describe, expect, test } from 'vitest';
 import { logModule } from '../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
-import { combined, housekeeping } from '../../../conformance/subjects/nodes/timer-habits.js';
+import {
+  combined,
+  housekeeping,
+  oneTick,
+  outbox,
+  scaled,
+} from '../../../conformance/subjects/nodes/timer-habits.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import type { NodeTraits } from './harness.js';
 import { learnTraits } from './probes/probes.js';
@@ -94,9 +100,29 @@ describe('a probe that only tunes the search', () => {
     });
     expect(whole).toMatchObject({ catchesUp: true, writtenFiles: ['state.db'] });
     expect(withoutTuning(starved)).toEqual(withoutTuning(whole));
-    expect([starved.timers.kinds, starved.elections]).toEqual([[], undefined]);
-    expect([...harness.startAllowance.unfinishedProbes]).toEqual(['timers', 'elections']);
+    expect(starved.timers.kinds.filter(({ isHousekeeping }) => isHousekeeping)).toEqual([]);
+    expect(starved.elections).toBeUndefined();
+    expect([...harness.startAllowance.unfinishedProbes]).toEqual(PROBE_TOPICS.slice(0, 3));
   });
+
+  const POLLERS = ['a', 'b', 'c'].map((id) => housekeeping({ id, after: 1 }, false));
+
+  test.for([
+    ['deferred work', 'flush', 'isDeferredWork', [outbox({ id: 'flush', after: 1 })]],
+    ['a timeout that counts ticks', 'tick', 'isTimeout', [scaled(10), oneTick(2)]],
+  ] as const)(
+    'finds %s behind timers that only poll',
+    { tags: 'long' },
+    async ([, name, role, habits]) => {
+      const harness = await createThreeNodeHarness(
+        combined(...habits, ...POLLERS)(logModule()),
+        AS_PROGRAM,
+      );
+      const { timers } = await learnTraits(harness);
+      expect(harness.startAllowance.unfinishedProbes).toContain('timers');
+      expect(timers.kinds.find((kind) => kind.name === name)).toHaveProperty(role, true);
+    },
+  );
 });
 
 describe('the first round of schedules', () => {

@@ -48,8 +48,12 @@ export class StartAllowance {
     this.runsOfStage.push(run);
   }
 
+  get stepsLeftInStage(): number {
+    return this.stepsBeforeStage / 2 - this.stepsOfStage;
+  }
+
   get isStageOver(): boolean {
-    return this.stepsOfStage >= this.stepsBeforeStage / 2;
+    return this.stepsLeftInStage <= 0;
   }
 
   /** Makes a probe's run a stage of its own. Returns the test of whether that run must stop. */

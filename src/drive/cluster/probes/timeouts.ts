@@ -17,8 +17,15 @@ export const CAMPAIGNS_IN_ORDER = 6;
 
 type StepTest = (step: WatchedStep) => boolean;
 
-/** `work` has the kinds that were part of other steps while these observations were made. */
-export function findTimeouts(seen: Observations, work: TimerRoles['kinds']): TimerRoles {
+/**
+ * `work` has the kinds that were part of other steps while these observations were made. If they
+ * were cut short, a timer that has not made a node campaign may still be its timeout.
+ */
+export function findTimeouts(
+  seen: Observations,
+  work: TimerRoles['kinds'],
+  isCutShort: boolean,
+): TimerRoles {
   const campaignShapes = findCampaignShapes(seen);
   // Encoded messages may all have one shape. Then only the timer shows that a message is unusual.
   const isOpaque = campaignShapes.length === 0;
@@ -36,7 +43,7 @@ export function findTimeouts(seen: Observations, work: TimerRoles['kinds']): Tim
     if (isHeartbeat) return { isHeartbeat, maxSilentSteps: MAX_TICKS_PER_TIMEOUT };
     return { ...unknown, isHousekeeping: seen.periodicKinds.has(kind) };
   }
-  const knowsNothing = isOpaque && ticksByKind.size === 0;
+  const knowsNothing = (isOpaque || isCutShort) && ticksByKind.size === 0;
   const otherKinds = seen.kinds.flatMap((kind) => {
     const { isDeferredWork, polls } = work.find((other) => overlap(kind, other)) ?? {};
     const role = knowsNothing ? UNWATCHED.unknown : roleOf(kind);
