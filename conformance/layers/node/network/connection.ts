@@ -84,10 +84,8 @@ export class Connection extends Stream {
     const part: Part = [ending, ...writes.map((data) => data.toString('base64'))];
     this.unsentEnding = '';
     this.unacknowledged.push({ part, label });
-    // A dialer retries until it is acknowledged, which also fetches a lost reply. Nothing follows
-    // the last close, and the peer's keepalive fetches that if it is lost.
-    const isLastClose = this.isClosed && this.hasPeerEnded && writes.length === 0;
-    this.needsAnswer ||= this.isDialer ? !isLastClose : this.receivedCount === this.reportedCount;
+    // A dialer retries until it is acknowledged, which also fetches a lost reply.
+    this.needsAnswer ||= this.isDialer || this.receivedCount === this.reportedCount;
     this.send('data', label ?? this.control(ending === '' ? 'open' : 'close'), [part]);
   }
 
