@@ -29,7 +29,7 @@ export const MAX_ENTRIES = 16;
 const CHECKSUM_BYTES = 32;
 const WRITABLE_BY_OTHERS = 0o022;
 
-/** The Go builder uses the same folder `paxcheck`. The installed package may be read-only. */
+/** The Go builder uses the same folder `paxcheck`. The installed package may be read-only. Throws if the user has no home. */
 function findCacheFolder({ XDG_CACHE_HOME = '' } = process.env): string {
   const usual = join(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache');
   return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : usual, 'paxcheck/java');
@@ -40,10 +40,10 @@ const checksumOf = (key: string, content: Buffer): Buffer =>
   createHash('sha256').update(key).update(content).digest();
 
 /** Returns nothing if the entry is missing or damaged, or if another user could have written it. */
-function readEntry(folder: string, key: string): Files | undefined {
+function readEntry(key: string, folder?: string): Files | undefined {
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(join(folder, key), 'r');
+    descriptor = openSync(join(folder ?? findCacheFolder(), key), 'r');
     const { uid, mode } = fstatSync(descriptor);
     if (uid !== process.geteuid?.() || (mode & WRITABLE_BY_OTHERS) !== 0) return undefined;
     const entry = readFileSync(descriptor);
@@ -66,11 +66,12 @@ function markAsUsed(descriptor: number): void {
   }
 }
 
-function writeEntry(folder: string, key: string, files: Files): void {
+function writeEntry(key: string, files: Files, folder?: string): void {
   const content = serialize(files);
   const entry = Buffer.concat([checksumOf(key, content), content]);
-  const unfinished = join(folder, randomUUID());
   try {
+    folder ??= findCacheFolder();
+    const unfinished = join(folder, randomUUID());
     mkdirSync(folder, { recursive: true });
     removeLeastRecent(folder);
     writeFileSync(unfinished, entry, { mode: 0o600 });
@@ -112,16 +113,16 @@ export async function buildOrRestore(
   output: string,
   describeInputs: () => unknown,
   build: () => Promise<void>,
-  folder = findCacheFolder(),
+  folder?: string,
 ): Promise<void> {
   const findKey = () => createHash('sha256').update(JSON.stringify(describeInputs())).digest('hex');
   const key = findKey();
-  const files = readEntry(folder, key);
+  const files = readEntry(key, folder);
   if (files !== undefined) {
     writeFiles(output, files);
     return;
   }
   await build();
   // A source may have been edited during the build.
-  if (findKey() === key) writeEntry(folder, key, readFiles(output));
+  if (findKey() === key) writeEntry(key, readFiles(output), folder);
 }
