@@ -38,7 +38,7 @@ export interface Electorate {
   readonly isShort?: boolean;
 }
 
-export interface Proposal {
+export interface Voting {
   readonly calls: readonly InFlightMessage[];
   /** The nodes that it has reached. */
   readonly voters: readonly string[];
@@ -94,7 +94,7 @@ export class Phases {
   }
 
   /** Delivers the proposal in the outbox to these nodes, or to as many as the leader needs. */
-  async propose(leader: string, group: readonly string[]): Promise<Proposal> {
+  async propose(leader: string, group: readonly string[]): Promise<Voting> {
     const { mail } = this;
     const { completionCount } = mail;
     const { calls, reached } = await this.play(leader, group);
