@@ -130,12 +130,14 @@ const TIMER_SUBJECTS = TEXTBOOK_NODES.flatMap(({ name, bug, create }, nodeIndex)
   })),
 );
 
-const MUTANT_SUBJECTS = Object.entries(KNOWN_UNSAFE).flatMap(([node, { ids }]) => {
+const MUTANT_SUBJECTS = Object.entries(KNOWN_UNSAFE).flatMap(([node, { ids, mutantCount }]) => {
   let mutated: MutatedSubject<NodeModule> | undefined;
   async function load(id: string): Promise<NodeModule> {
     // Imported here, because the instrumenter takes seconds to load.
     const { mutateNode } = await import('../mutation-score/source/subjects.js');
     mutated ??= await mutateNode(node);
+    if (mutated.mutants.length !== mutantCount)
+      throw new Error(`The mutants of ${node} have changed, so known-unsafe.ts names wrong ones.`);
     return mutated.load(mutated.mutants.find((mutant) => mutant.id === id));
   }
   return ids.map((id) =>

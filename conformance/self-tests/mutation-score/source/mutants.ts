@@ -57,7 +57,7 @@ const SILENT_LOGGER = {
 
 /**
  * Puts each assignment and call statement into a block of its own, on the same line. Stryker
- * empties blocks but deletes no single statement, and a forgotten reset or write is a typical bug.
+ * empties blocks but deletes no assignment, and a forgotten reset or write is a typical bug.
  */
 function wrapStatements(source: string): string {
   const braces: { position: number; text: string }[] = [];
@@ -98,10 +98,12 @@ export async function mutateSource<Exports>(
 ): Promise<MutatedSource<Exports>> {
   const name = fileURLToPath(file);
   const content = wrapStatements(readFileSync(file, 'utf8'));
-  const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(
+  const { files, mutants: allMutants } = await new Instrumenter(SILENT_LOGGER).instrument(
     [{ name, content, mutate: true }],
     { plugins: null, excludedMutations: [], ignorers: [], noHeader: true, legacyDecorators: false },
   );
+  // These would repeat the mutants of `wrapStatements`.
+  const mutants = allMutants.filter(({ mutatorName }) => mutatorName !== 'CallExpression');
   // For ES2016, async functions become generators that use the `Promise` in scope.
   const target = promiseClass === Promise ? ts.ScriptTarget.ES2022 : ts.ScriptTarget.ES2016;
   const { outputText } = ts.transpileModule(files[0]!.content, {
@@ -122,7 +124,7 @@ export async function mutateSource<Exports>(
   ) => void;
 
   function load(mutant?: SourceMutant, maxSteps = MAX_STEPS): LoadedSource<Exports> {
-    const activeId = mutant?.id;
+    const activeId = mutant && mutants[Number(mutant.id)]!.id;
     let steps = 0;
     function countStep(): void {
       if (++steps > maxSteps)
@@ -146,8 +148,8 @@ export async function mutateSource<Exports>(
 
   return {
     load,
-    mutants: mutants.map(({ id, location: { start, end }, replacement }) => ({
-      id,
+    mutants: mutants.map(({ location: { start, end }, replacement }, index) => ({
+      id: String(index),
       description:
         `line ${start.line + 1}: ` +
         `${quote(textBetween(content, start, end))} -> ${quote(replacement)}`,
