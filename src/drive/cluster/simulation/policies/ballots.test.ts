@@ -76,7 +76,7 @@ test(
 );
 
 test.for([
-  ['late-promise', 31],
+  ['late-promise', 13],
   ['counts-twice', 11],
 ] as const)(
   'the bug %s is found by its decisions, shrunk and replayed [agreement]',

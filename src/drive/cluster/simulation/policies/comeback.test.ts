@@ -14,7 +14,7 @@ import { Comeback } from './comeback.js';
 import { Mail } from './mail.js';
 
 const CLIENTS = { leaderAffinity: 1, readShare: 0, clientsPerNode: 1, patienceSteps: 4 };
-const CONTESTS = 40;
+const CONTESTS = 80;
 
 /** Plays contests on five nodes whose messages arrive at most once, and lists the values that each has decided. */
 async function* playContests(bug: NodeBug): AsyncGenerator<unknown[]> {
@@ -35,22 +35,29 @@ async function* playContests(bug: NodeBug): AsyncGenerator<unknown[]> {
 }
 
 test(
-  'two leaders of a correct cluster decide in each contest, and agree',
+  'a correct cluster decides one value in each contest, mostly at two leaders',
   { tags: 'long' },
   async () => {
-    for await (const values of playContests('right'))
-      expect(values).toEqual([values[0], values[0]]);
+    const decisions = await Array.fromAsync(playContests('right'));
+    for (const values of decisions) expect(new Set(values).size).toBe(1);
+    expect(decisions.filter(({ length }) => length === 2).length).toBeGreaterThan(0.8 * CONTESTS);
   },
 );
 
-test.each(sampleOf(1, ['keeps-promises', 'keeps-votes', 'late-promise', 'reuses-ballot'] as const))(
-  'the bug %s makes two leaders disagree [agreement]',
-  async (bug) => {
-    let valueCount = 0;
-    for await (const values of playContests(bug)) {
-      valueCount = new Set(values).size;
-      if (valueCount > 1) break;
-    }
-    expect(valueCount).toBe(2);
-  },
-);
+test.each(
+  sampleOf(1, [
+    'keeps-promises',
+    'keeps-votes',
+    'late-promise',
+    'reuses-ballot',
+    'overwrites',
+    'forgets-promise',
+  ] as const),
+)('the bug %s makes two leaders disagree [agreement]', async (bug) => {
+  let valueCount = 0;
+  for await (const values of playContests(bug)) {
+    valueCount = new Set(values).size;
+    if (valueCount > 1) break;
+  }
+  expect(valueCount).toBe(2);
+});

@@ -12,6 +12,7 @@
  * reply alone, because on a lasting connection its next reply would bring that one along too early.
  */
 
+import type { InFlightMessage } from '../../cluster.js';
 import type { Clients } from '../clients.js';
 import type { Mail } from './mail.js';
 import { Phases } from './phases.js';
@@ -31,7 +32,7 @@ interface Plot {
 const PLOTS: readonly Plot[] = [
   {},
   { isUnheard: true, restarts: true },
-  { restarts: true },
+  { isUnheard: true, restarts: true },
   { restarts: true },
   { before: 'falls short' },
   { before: 'succeeds' },
@@ -44,6 +45,10 @@ const PLOTS: readonly Plot[] = [
   { restarts: true, between: 'succeeds' },
 ];
 
+/** In these contests, the proposer comes back with its first proposal, which a rival has overtaken. */
+const OVERTAKEN_SHARE = 0.22;
+/** The probability that the rival's electors then restart before either proposal arrives. */
+const FORGETFUL_ELECTORS_RATE = 0.4;
 /** The probability that the first attempt ends in its election, if a rival is to succeed. */
 const SHORT_ELECTION_RATE = 0.4;
 /** The probability that the first election collects spare replies, if no rival is to succeed. */
@@ -62,7 +67,7 @@ export class Comeback {
   private readonly winners: string[] = [];
 
   constructor(
-    mail: Mail,
+    private readonly mail: Mail,
     clients: Clients,
     private readonly network = mail.network,
     private readonly random = network.random,
@@ -78,13 +83,19 @@ export class Comeback {
     return this.winners.length > 1;
   }
 
-  async play(): Promise<void> {
-    const { network, random, proposer } = this;
-    const plot = random.pick(PLOTS);
+  play(): Promise<void> {
+    const { random } = this;
+    return random.chance(OVERTAKEN_SHARE)
+      ? this.playOvertaken()
+      : this.playPlot(random.pick(PLOTS));
+  }
+
+  private async playPlot(plot: Plot): Promise<void> {
+    const { random, proposer } = this;
     const { before, restarts, between } = plot;
     const earlierVoters = await this.playRival(before, []);
     const ownVoters = await this.playFirstAttempt(plot);
-    if (restarts && network.mayCrash()) await network.reboot(proposer);
+    if (restarts) await this.restart([proposer]);
     const rivalsVoters = [...earlierVoters, ...(await this.playRival(between, ownVoters))];
 
     // The proposer either adopts the rival's value, or knows nothing of it.
@@ -93,6 +104,44 @@ export class Comeback {
       : this.avoiding(ownVoters, rivalsVoters);
     await this.succeed(proposer, order, 1);
     if (!this.isSettled) await this.challenge();
+  }
+
+  /** Both proposals go first to the *strangers*, which have not promised the rival's ballot. */
+  private async playOvertaken(): Promise<void> {
+    const { mail, phases, random, proposer } = this;
+    const first = await phases.elect(proposer, () => ({ order: [proposer, ...this.acceptors] }));
+    const oldCalls = mail.outbox;
+    const electorate = this.avoiding(first.electors, [proposer]);
+    const rival = this.leaderAmong(electorate, [proposer]);
+    const { electors } = await phases.elect(rival, () => ({ order: electorate }));
+    const newCalls = mail.outbox;
+    const strangers = this.acceptors.filter((node) => !electors.includes(node));
+    const order = [...strangers, ...electorate.filter((node) => node !== rival), rival];
+    const resume = (leader: string, calls: InFlightMessage[]): Promise<readonly string[]> => {
+      mail.outbox = calls;
+      return this.propose(leader, phases.majorityOf(leader, order));
+    };
+
+    // An elector may forget its promise, and a stranger may not take its vote for one.
+    if (random.chance(FORGETFUL_ELECTORS_RATE)) {
+      await this.restart(electors.filter((node) => node !== rival));
+      await resume(proposer, oldCalls);
+      await resume(rival, newCalls);
+      return;
+    }
+    const voters = await resume(rival, newCalls);
+    const witnesses = strangers.filter((node) => node !== proposer);
+    if (random.chance(0.5)) await this.restart(witnesses);
+    await resume(proposer, oldCalls);
+    if (this.isSettled) return;
+    // The last leader can learn of the decision only from a node that has had both proposals.
+    const uninformed = this.acceptors.filter((node) => !voters.includes(node));
+    const challengers = [...uninformed, ...witnesses, ...strangers];
+    await this.succeed(this.leaderAmong(challengers, [proposer, rival]), challengers);
+  }
+
+  private async restart(nodes: readonly string[]): Promise<void> {
+    for (const node of nodes) if (this.network.mayCrash()) await this.network.reboot(node);
   }
 
   /** Returns the nodes that its proposal has reached. */
