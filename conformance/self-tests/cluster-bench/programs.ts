@@ -1,11 +1,11 @@
 /**
  * Compares the sample of `init --template program` with the cluster starter on the same host, and
- * times the default test of `drive --program` on the subjects in ../programs, and on Node's sample.
+ * times the verdicts of `drive --program` on the subjects in ../programs, and on Node's sample.
  */
 
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { count } from '../../../src/base/base.js';
+import { count, plural } from '../../../src/base/base.js';
 import { findJdk } from '../../../src/cli/drive/program/jdk.js';
 import { prepareProgram } from '../../../src/cli/drive/program/program.js';
 import type { ClusterReport } from '../../../src/drive/drive.js';
@@ -81,6 +81,7 @@ const LANGUAGES: readonly Language[] = [
 interface Bench {
   readonly stopwatch: Stopwatch;
   readonly cli: string;
+  readonly runCount: number;
   readonly newFolder: () => string;
 }
 
@@ -98,8 +99,8 @@ async function initTemplate(
 async function compareSamples(
   bench: Bench,
   { name, buildStarter, sampleAdapter }: Language,
-  runCount: number,
 ): Promise<void> {
+  const { runCount } = bench;
   async function timeTemplate(template: 'cluster' | 'program'): Promise<number> {
     const project = await initTemplate(bench, template, name);
     // Both run as commands, so that they get the same search, and their builds do not count.
@@ -120,22 +121,37 @@ async function compareSamples(
   print(`  a run of the program costs ${ratio.toFixed(1)} times as much`);
 }
 
-async function timeVerdict({ stopwatch, cli }: Bench, adapter: string, bug: string): Promise<void> {
-  const args = [`BUG=${bug}`, process.execPath, cli, 'drive', '--json', '--program', adapter];
-  const { output, stderrTail, seconds, cpuSeconds } = await stopwatch.run({ command: 'env', args });
-  const { verdict, reached } = JSON.parse(output || '{}') as Partial<ClusterReport>;
-  if (verdict === undefined || reached === undefined)
-    throw new ToolError(`${adapter} got no verdict: ${stderrTail}${output}`);
+/** The seed decides how soon a bug is found. */
+const SEEDS = [1, 2, 3];
+
+async function timeVerdict(
+  { stopwatch, cli, runCount }: Bench,
+  adapter: string,
+  bug: string,
+): Promise<void> {
+  const drive = [process.execPath, cli, 'drive', '--json', '--threads=1', '--program', adapter];
+  const bounds = bug === '' ? [`--random-runs=${runCount}`] : [];
+  let product = 1;
+  const results: string[] = [];
+  for (const seed of SEEDS) {
+    const args = [`BUG=${bug}`, ...drive, ...bounds, `--seed=${seed}`];
+    const { output, stderrTail, cpuSeconds } = await stopwatch.run({ command: 'env', args });
+    const { verdict, reached } = JSON.parse(output || '{}') as Partial<ClusterReport>;
+    if (verdict === undefined || reached === undefined)
+      throw new ToolError(`${adapter} got no verdict: ${stderrTail}${output}`);
+    product *= cpuSeconds ?? NaN;
+    results.push(`${verdict} after ${plural(reached.simulatedRuns, 'run')}`);
+  }
   printRow(
     bug === '' ? 'correct' : `BUG=${bug}`,
-    cpuSeconds ?? NaN,
-    `${verdict}, ${count(reached.simulatedRuns)} simulated runs, ${seconds.toFixed(1)} s elapsed`,
+    product ** (1 / SEEDS.length),
+    results.join(', '),
   );
 }
 
 async function timeVerdicts(bench: Bench, subject: ProgramName, adapter: string): Promise<void> {
-  await prepareProgram(adapter); // fills Go's cache
-  print(`Default test of ${subject}, to its verdict`);
+  await prepareProgram(adapter); // fills the build's cache
+  print(`Tests of ${subject}, to their verdict (geometric mean of three seeds)`);
   for (const bug of ['', ...PLANTED_BUGS[subject]]) await timeVerdict(bench, adapter, bug);
 }
 
@@ -150,7 +166,7 @@ async function timeNodeSample(bench: Bench): Promise<void> {
   const adapter = join(project, 'paxos-program/adapter.mjs');
   const sample = join(project, 'paxos-program/sample-node.mjs');
   const text = readFileSync(sample, 'utf8');
-  print("Default test of Node's sample, to its verdict");
+  print("Tests of Node's sample, to their verdict (geometric mean of three seeds)");
   await timeVerdict(bench, adapter, '');
   for (const [bug, [correct, faulty]] of Object.entries(NODE_SAMPLE_BUGS)) {
     if (!text.includes(correct)) throw new ToolError(`The sample has no place for ${bug}.`);
@@ -165,7 +181,7 @@ export const PROGRAM_BENCHMARKS: readonly string[] = ['samples', 'node_sample', 
 export const comparePrograms = (runCount: number, names: readonly string[]): Promise<void> =>
   withStopwatch(MAX_SECONDS, async (stopwatch, { newFolder }) => {
     const copy = newFolder();
-    const bench: Bench = { stopwatch, newFolder, cli: createBuiltCopy(copy, log) };
+    const bench: Bench = { stopwatch, newFolder, runCount, cli: createBuiltCopy(copy, log) };
     symlinkSync(join(REPO_ROOT, 'conformance'), join(copy, 'conformance')); // for templates and layers
 
     for (const language of LANGUAGES) {
@@ -175,7 +191,7 @@ export const comparePrograms = (runCount: number, names: readonly string[]): Pro
         print(`Programs in ${language.name}: skipped: ${missing}`);
         continue;
       }
-      if (names.includes('samples')) await compareSamples(bench, language, runCount);
+      if (names.includes('samples')) await compareSamples(bench, language);
       if (language.name === 'javascript' && names.includes('node_sample'))
         await timeNodeSample(bench);
       for (const subject of PROGRAM_NAMES)
