@@ -74,6 +74,7 @@ export const DESIGNS: readonly Design[] = [
 
   { name: 'viewstamped', create: () => viewstamped() },
   { name: 'viewstamped old-ack', bug: 'safety', create: () => viewstamped('old-ack') },
+  { name: 'viewstamped kept-acks', bug: 'safety', create: () => viewstamped('kept-acks') },
 
   { name: 'instances', create: () => instances() },
   { name: 'instances first-vote', bug: 'safety', create: () => instances({ bug: 'first-vote' }) },

@@ -12,8 +12,8 @@ import type {
 } from '../../../src/drive/adapter/module/node.js';
 import type { MessageOf, Output } from './host.js';
 
-/** With `old-ack`, a primary counts an acknowledgement from its own earlier view. */
-type Bug = 'old-ack';
+/** A primary counts an acknowledgement from its own earlier view, which has come late or was kept. */
+type Bug = 'old-ack' | 'kept-acks';
 
 interface Entry {
   readonly value: unknown;
@@ -239,7 +239,7 @@ class ViewstampedNode implements LocalNode {
     );
     this.log = offers[0]!.log;
     this.normalView = this.view;
-    this.lengths = new Map();
+    if (this.bug !== 'kept-acks') this.lengths = new Map();
     this.execute(Math.max(...offers.map(({ commit }) => commit)));
     this.broadcast({ type: 'startView', log: this.log, commit: this.commit });
     this.setTimer();

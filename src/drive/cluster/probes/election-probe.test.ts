@@ -9,10 +9,15 @@ import {
   createThreeNodeHarness,
   reportingOnlyDecisions,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { RandomChoices } from '../../../base/random-choices.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { ClusterRun } from '../harness.js';
 import { classifyFailure } from '../search/failures.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
+import { Network } from '../simulation/network.js';
+import { NodeTime } from '../simulation/node-time.js';
+import { Elections } from '../simulation/policies/elections.js';
+import { Waves } from '../simulation/policies/waves.js';
 import { type RunKind, numberRun } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
 import { learnTraits } from './probes.js';
@@ -60,6 +65,23 @@ test('only a leader that waits for more than a majority needs timeouts', async (
   expect((await traitsOf(waiting)).pace).toHaveProperty('needsTimeouts', true);
   for (const eager of [nodeModule('right'), logModule(), fastNode('right'), viewstamped()])
     expect((await traitsOf(eager)).pace?.needsTimeouts).toBeUndefined();
+});
+
+test('only nodes whose view names the primary lead in turn', async () => {
+  expect((await traitsOf(viewstamped())).pace).toHaveProperty('leadsInTurn', true);
+  for (const module of [logModule(), waitingForAll(nodeModule('right'))])
+    expect((await traitsOf(module)).pace?.leadsInTurn).toBeUndefined();
+});
+
+test('among those, a candidate is elected when the others have had their turns', async () => {
+  const harness = await createThreeNodeHarness(viewstamped());
+  const { timers, pace } = await learnTraits(harness);
+  const cluster = await harness.createCluster();
+  const time = new NodeTime(cluster, timers);
+  const network = new Network(cluster, new RandomChoices(1, 0), time, () => false, 0, pace);
+  const elections = new Elections(new Waves(network), { sendRequestTo: () => Promise.resolve() });
+  expect(await elections.elect(['n2', 'n3'])).toBe('n2');
+  expect(await elections.elect(['n2', 'n3'])).toBe('n2');
 });
 
 /** Counts the runs for which `holds` is true, with the timeouts and without. */

@@ -45,14 +45,14 @@ export async function watchElection(
 }
 
 /**
- * Returns true if a bare majority completes a request only with timeouts after its broadcasts. Every
- * candidate must fail without them, because a timeout also helps one whose turn to lead has not come.
+ * Tells what a bare majority needs to complete a request. It needs timeouts after its broadcasts only if
+ * every candidate fails without them, because they also help one whose turn to lead has not come.
  */
 export async function watchMajority(
   harness: ClusterHarness,
   timers: TimerRoles,
   pace: Pace,
-): Promise<boolean> {
+): Promise<Pick<Pace, 'needsTimeouts' | 'leadsInTurn'>> {
   let candidateCount = 1;
   async function serves(tried: Pace, candidateIndex: number): Promise<boolean> {
     const run = await startRun(harness, 'a bare majority', timers, tried);
@@ -67,9 +67,11 @@ export async function watchMajority(
     return recorder.events.some(({ kind }) => profile.completionKinds.includes(kind));
   }
   // A majority is no fast quorum, so its timeout would start another ballot.
-  if (driveProfileOf(harness.hosts.hello).hasFastBallots) return false;
+  if (driveProfileOf(harness.hosts.hello).hasFastBallots) return {};
   const { unfinishedProbes } = harness.startAllowance;
-  for (let index = 0; index < candidateCount; index++)
-    if ((await serves(pace, index)) || unfinishedProbes.has('a bare majority')) return false;
-  return serves({ ...pace, needsTimeouts: true }, 0);
+  for (let index = 0; index < candidateCount; index++) {
+    if (await serves(pace, index)) return index === 0 ? {} : { leadsInTurn: true };
+    if (unfinishedProbes.has('a bare majority')) return {};
+  }
+  return (await serves({ ...pace, needsTimeouts: true }, 0)) ? { needsTimeouts: true } : {};
 }
