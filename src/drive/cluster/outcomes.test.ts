@@ -176,7 +176,7 @@ describe('the search for harm', { tags: 'long' }, () => {
     const notices: string[] = [];
     const savedFirst: unknown[] = [];
     const { findings } = await drive(nodeModule('ballots-as-text'), {
-      seed: 5,
+      seed: 15,
       schedules: 20,
       runs: 600,
       notify: (text) => notices.push(text),

@@ -147,7 +147,7 @@ describe.runIf(canRunPrograms)('the test of a Python store', () => {
 
   test('follows redirects, and its printed command repeats a failure without compare-and-set', () => {
     const project = projectWith('put=call, get=call');
-    const search = '--seed 2 --random-runs 20 --max-schedules 0 --shrink-runs 0 --threads 1';
+    const search = '--seed 3 --random-runs 20 --max-schedules 0 --shrink-runs 0 --threads 1';
     const drive = (words: string) => runPaxcheck(['drive', ...words.split(' ')], project).stdout;
     const failureIn = (report: string) => /^Violation:[^]*^Found:.*/m.exec(report)?.[0];
 

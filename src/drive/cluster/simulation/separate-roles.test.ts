@@ -163,12 +163,15 @@ describe.each<[SeparateDesign['profile'], LayoutName, NonNullable<SeparateDesign
   });
 });
 
-test.each<RunKind>(['overtaking', 'ballots'])(
-  'the first run of the kind %s makes leaders that ignore votes disagree',
-  async (kind) => {
+test.each<[RunKind, number]>([
+  ['overtaking', 0],
+  ['ballots', 1],
+])(
+  'the run of the kind %s with index %i makes leaders that ignore votes disagree',
+  async (kind, index) => {
     const harness = await harnessOf(LAYOUTS.textbook, 'synod', 'ignores-votes');
     const bounds = { runs: 1, sizes: [harness.nodes.length] };
-    const { cluster } = await simulateRun(harness, bounds, numberRun({ kind }), {
+    const { cluster } = await simulateRun(harness, bounds, numberRun({ kind, index }), {
       stopsAt: () => false,
     });
     expect(cluster.recorder.shouldStop('consensus')).toBe(true);

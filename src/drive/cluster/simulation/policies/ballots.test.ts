@@ -109,3 +109,16 @@ test('a first ballot may be overtaken before it proposes', async () => {
   }
   expect(overtaken).toBeGreaterThan(0);
 });
+
+test.each(sampleOf(1, [1, 2, 3]))(
+  'contests catch a proposer that forgets its ballot, seed %i [ballot-owned]',
+  async (seed) => {
+    const harness = await createHarnessOf(3, nodeModule('reuses-ballot'), { seed });
+    let rule: string | undefined;
+    for (let index = 0; index < 100 && rule === undefined; index++) {
+      const { cluster } = await simulateRun(harness, { runs: 100, sizes: [3] }, runNumberAt(index));
+      rule = cluster.recorder.firstViolation?.rule;
+    }
+    expect(rule).toBe('ballot-owned');
+  },
+);
