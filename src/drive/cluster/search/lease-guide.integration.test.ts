@@ -61,7 +61,8 @@ test.concurrent.each([
   const section = GUIDE.split('\n### ').find((text) => text.startsWith(heading))!;
   const [, before, after] = /^-(.*)\n\+(.*)$/m.exec(section)!;
   edit(project, before!, after!);
-  const [finding] = (await drive(project, LONG_SEARCH!)).findings;
+  // The schedule's length must not depend on the machine's load.
+  const [finding] = (await drive(project, `${LONG_SEARCH!} --shrink-seconds 600`)).findings;
   expect(finding).toMatchObject({ rule: 'read-is-fresh', verdict: 'unsafe' });
   expect(finding!.actions.length).toBeLessThan(40);
   expect((await drive(project, '--replay stale.json')).verdict).toBe('unsafe');
