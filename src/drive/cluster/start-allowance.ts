@@ -4,8 +4,7 @@
  * makes the same runs.
  */
 
-import { type ClusterOptions, CLUSTER_DEFAULTS } from './options.js';
-import { MIN_RUNS } from './search/budget.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS, MIN_RUNS } from './options.js';
 
 /** The share of a default test. `--random-runs` must not change what the probes see, or `--run` would differ. */
 const SHARE_OF_TEST = 0.05;

@@ -1,13 +1,11 @@
 /** How much work a pass of the cluster suite needs, and how much time the suite may take. */
 
 import { count, plural } from '../../../base/base.js';
-import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS, MIN_RUNS } from '../options.js';
 
 /** The work of one round. Rounds are counted in runs, so every machine finds the same failure. */
 export const ROUND = { schedules: 20, runs: 100 };
 
-/** Enough to find most of the planted bugs on which the simulator was tuned. */
-export const MIN_RUNS = 600;
 /** A program's runs are slow, so it may pass after these, which the report calls a short search. */
 const MIN_PROGRAM_RUNS = 20;
 export const MIN_SCHEDULES = (MIN_RUNS / ROUND.runs) * ROUND.schedules;

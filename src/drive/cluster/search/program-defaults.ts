@@ -1,7 +1,7 @@
 /** The defaults of a test of a whole program, whose runs are slow. It answers first whether the nodes agree. */
 
-import type { ClusterOptions } from '../options.js';
-import { MIN_RUNS, ROUND } from './budget.js';
+import { type ClusterOptions, MIN_RUNS } from '../options.js';
+import { ROUND } from './budget.js';
 
 export const PROGRAM_SECONDS = 120;
 

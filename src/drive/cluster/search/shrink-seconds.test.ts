@@ -6,7 +6,7 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { composeClusterReport } from '../report/report.js';
-import { ShrinkTime } from '../shrink/time.js';
+import { ShrinkTime } from '../shrink-time.js';
 import { driveClusterModule } from './drive.js';
 import { findingIdOf } from './failures.js';
 import { searchForHarm } from './harm-search.js';

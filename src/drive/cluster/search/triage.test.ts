@@ -13,7 +13,7 @@ import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { type ClusterReport, composeClusterReport } from '../report/report.js';
-import { ShrinkTime } from '../shrink/time.js';
+import { ShrinkTime } from '../shrink-time.js';
 import { driveClusterModule } from './drive.js';
 import { createPlainNetwork } from './plain-network.js';
 import { FailureTriage } from './triage.js';

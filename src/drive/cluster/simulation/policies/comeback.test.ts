@@ -38,7 +38,8 @@ test(
   'a correct cluster decides one value in each contest, mostly at two leaders',
   { tags: 'long' },
   async () => {
-    const decisions = await Array.fromAsync(playContests('right'));
+    const decisions = [];
+    for await (const values of playContests('right')) decisions.push(values);
     for (const values of decisions) expect(new Set(values).size).toBe(1);
     expect(decisions.filter(({ length }) => length === 2).length).toBeGreaterThan(0.8 * CONTESTS);
   },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ShrinkTime } from './time.js';
+import { ShrinkTime } from './shrink-time.js';
 
 function createClock(limitSeconds?: number) {
   let nowMs = 0;
