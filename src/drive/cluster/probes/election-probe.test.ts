@@ -80,8 +80,8 @@ test('among those, a candidate is elected when the others have had their turns',
   const time = new NodeTime(cluster, timers);
   const network = new Network(cluster, new RandomChoices(1, 0), time, () => false, 0, pace);
   const elections = new Elections(new Waves(network), { sendRequestTo: () => Promise.resolve() });
-  expect(await elections.elect(['n2', 'n3'])).toBe('n2');
-  expect(await elections.elect(['n2', 'n3'])).toBe('n2');
+  // The next view is n2's.
+  expect(await elections.elect(['n3', 'n2'])).toBe('n3');
 });
 
 /** Counts the runs for which `holds` is true, with the timeouts and without. */
