@@ -48,11 +48,12 @@ export function findRecordingProblem(data: unknown, schedule: Schedule): string 
   const step = objectOf({
     node: optional(node),
     clockMs: optional(integer),
-    out: optional(listOf(objectOf({ to: node }))),
+    out: optional(listOf(objectOf({ to: node, at: optional(text), text: optional(text) }))),
     events: optional(listOf(objectOf({ number: integer, event: objectOf({ kind: text }) }))),
     timers: optional(listOf(objectOf({ id: text }))),
     cut: optional(objectOf({ synced: listOf(text), lost: listOf(text), unsentMessages: integer })),
     met: optional(listOf(objectOf({ fault: text, text }))),
+    files: optional(listOf(text)),
     printed: optional(listOf(text)),
   });
   const failure = objectOf({

@@ -4,7 +4,7 @@ import { truncateText } from '../../base/truncate-text.js';
 import type { Envelope } from '../../schedule/schedule.js';
 import { type Segment, segmentOf } from '../../schedule/segment.js';
 import { sentTextOf } from './action-text.js';
-import type { Moment } from './schedule-history.js';
+import type { Moment, NotedEnvelope } from './schedule-history.js';
 
 const MAX_QUOTED_CHARS = 80;
 
@@ -14,6 +14,7 @@ interface Transfer {
   readonly from: string;
   readonly to: string;
   readonly text: string;
+  readonly at: string | undefined;
   readonly lastPart: number;
   readonly sentIn: number;
   droppedIn?: number;
@@ -51,6 +52,8 @@ interface Located {
 /** What a step delivers to a program, or keeps from it. */
 export interface ProgramMessage {
   readonly text: string;
+  /** The program's line that sent it. */
+  readonly at?: string | undefined;
   readonly sentIn: number;
   readonly remarks: readonly string[];
   /** True if the connection fails instead of carrying the message. */
@@ -141,7 +144,7 @@ export class Connections {
     return { segment, connection, sender, receiver };
   }
 
-  private send(envelope: Envelope, step: number): void {
+  private send(envelope: NotedEnvelope, step: number): void {
     const located = this.locate(envelope, step);
     if (located === undefined || located.connection.openedIn === step) this.sendingSteps.add(step);
     if (located === undefined) return;
@@ -249,12 +252,12 @@ function open(envelope: Envelope, segment: Segment, step: number): Connection {
 
 function transferOf(
   kind: Transfer['kind'],
-  { from, to, message }: Envelope,
+  { from, to, message, at, text: readableText }: NotedEnvelope,
   sentIn: number,
   lastPart: number,
 ): Transfer {
-  const text = kind === 'connect' ? 'TCP handshake' : (sentTextOf(message) ?? '');
-  return { kind, from, to, text, lastPart, sentIn };
+  const text = kind === 'connect' ? 'TCP handshake' : (readableText ?? sentTextOf(message) ?? '');
+  return { kind, from, to, text, at, lastPart, sentIn };
 }
 
 /** A part waits for those before it, and a repeated one is ignored. */
@@ -275,6 +278,7 @@ const lastWriteIn = ({ transfers }: End): number =>
 const messageOf = (transfers: readonly Transfer[], remarks: string[]): ProgramMessage | undefined =>
   transfers[0] && {
     text: transfers.map(({ text }) => text).join('; '),
+    at: transfers[0].at,
     sentIn: transfers[0].sentIn,
     remarks,
   };

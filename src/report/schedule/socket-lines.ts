@@ -59,10 +59,11 @@ export function listSocketLines(
         deliveries.has(other) && deliveries.get(other)!.round === deliveries.get(step)?.round,
     );
 
-  function listRemarks(step: number, { sentIn, remarks }: ProgramMessage): string {
+  function listRemarks(step: number, { sentIn, remarks, at }: ProgramMessage): string {
     const isDelayed = actionOf(step).do === 'deliver' && !isPrompt(sentIn, step);
-    const origin = isDelayed ? [describeOrigin({ ...history[step]!.origin, sentIn })] : [];
-    const all = [...origin, ...remarks];
+    const { duplicatedIn } = history[step]!.origin ?? {};
+    const origin = describeOrigin({ sentIn, ...(duplicatedIn && { duplicatedIn }) });
+    const all = [at ?? [], isDelayed ? origin : [], remarks].flat();
     return all.length === 0 ? '' : ` (${all.join('; ')})`;
   }
 
@@ -137,8 +138,8 @@ function messageOf(
 ): ProgramMessage | undefined {
   if (action === undefined || !hasMessage(action)) return undefined;
   if (segmentOf(action) !== undefined) return connections.messages.get(step);
-  const text = sentTextOf(action.message);
-  return text === undefined ? undefined : { text, sentIn: origin?.sentIn ?? step, remarks: [] };
+  const { sentIn = step, at, text = sentTextOf(action.message) } = origin ?? {};
+  return text === undefined ? undefined : { text, at, sentIn, remarks: [] };
 }
 
 /** A reply is what the recipient of a call sends back to the caller. It is never a call itself. */

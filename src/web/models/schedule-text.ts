@@ -5,7 +5,7 @@ import { restoreExactNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../base/truncate-text.js';
 import { formatNodeAction, sentTextOf, shortenMessage } from '../../report/schedule/action-text.js';
-import { hasMessage } from '../../report/schedule/schedule-history.js';
+import { type NotedEnvelope, hasMessage } from '../../report/schedule/schedule-history.js';
 import { describeEventWithSource } from '../../report/text/event.js';
 import type { Envelope, NodeAction } from '../../schedule/schedule.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -15,8 +15,8 @@ const MAX_NAME_CHARS = 24;
 const MAX_MESSAGE_CHARS = 80;
 
 /** Splits a message into its type and the rest, unless it has no type that names it. */
-function splitMessage(envelope: Envelope): { name?: string; content: unknown } {
-  const content = sentTextOf(envelope.message) ?? shortenMessage(envelope);
+function splitMessage(envelope: NotedEnvelope): { name?: string; content: unknown } {
+  const content = envelope.text ?? sentTextOf(envelope.message) ?? shortenMessage(envelope);
   if (!isObject(content)) return { content };
   const name = typeNameOf(content);
   const fields = Object.entries(content);

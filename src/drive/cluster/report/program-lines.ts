@@ -1,0 +1,96 @@
+/** Adds to the steps of a failure where the program has sent, stored and printed. */
+
+import { stringifyExactJson } from '../../../base/exact-json.js';
+import { isObject } from '../../../base/objects.js';
+import type { RecordedStep } from '../../../schedule/schedule.js';
+import type { FileOperation, NodeOutAnswer, SentMessage } from '../../../trace/wire/wire.js';
+import { readableTextsOf } from '../readable/readable.js';
+
+/** The parts of a step's answer that name lines. */
+export type ProgramEffects = Partial<Pick<NodeOutAnswer, 'lines' | 'out' | 'files'>>;
+
+interface Send {
+  readonly step: number;
+  readonly key: string;
+  readonly kind: unknown;
+  readonly stack: readonly string[];
+}
+
+const VERBS: Readonly<Partial<Record<FileOperation['do'], string>>> = {
+  write: 'wrote',
+  truncate: 'truncated',
+  rename: 'renamed',
+  remove: 'removed',
+  sync: 'synced',
+};
+
+const keyOf = ({ to, message }: SentMessage): string => stringifyExactJson([to, message]);
+
+const withLine = (text: string, line: string | undefined): string =>
+  line ? `${text} (${line})` : text;
+
+/** `effects` belong to the first steps. */
+export function withProgramLines(
+  steps: readonly RecordedStep[],
+  effects: readonly ProgramEffects[],
+): RecordedStep[] {
+  const sends = effects.flatMap(listSends);
+  const lines = chooseLines(sends, 0, true);
+  const sendsByStep = Map.groupBy(sends, ({ step }) => step);
+  const texts = readableTextsOf(
+    steps.flatMap(({ node = '', out = [] }) => out.map((sent) => ({ from: node, ...sent }))),
+  ).values();
+  return steps.map((step, index) => {
+    const { lines: ownLines = [], files: operations = [] } = effects[index] ?? {};
+    const out = step.out?.map((sent) => {
+      const send = sendsByStep.get(index)?.find(({ key }) => key === keyOf(sent));
+      const [at, text] = [send && lines.get(send), texts.next().value];
+      return { ...sent, ...(at && { at }), ...(text && { text }) };
+    });
+    const printed = step.printed?.map((text) =>
+      withLine(text, ownLines.find((line) => line.printed?.trim() === text.trim())?.stack[0]),
+    );
+    const files = describeFiles(operations);
+    return {
+      ...step,
+      ...(out && { out }),
+      ...(printed && { printed }),
+      ...(files.length > 0 && { files }),
+    };
+  });
+}
+
+const listSends = ({ lines = [], out = [] }: ProgramEffects, step: number): Send[] =>
+  lines.flatMap(({ out: index = -1, stack }) => {
+    const sent = out[index];
+    if (sent === undefined || stack.length === 0) return [];
+    return { step, key: keyOf(sent), kind: isObject(sent.message) && sent.message.type, stack };
+  });
+
+/**
+ * Returns the line that tells most about each send. The sends agree on the frames before `depth`.
+ * A frame with several callers is a helper's if it sends all messages, or several kinds of them.
+ */
+function chooseLines(sends: readonly Send[], depth: number, areAll: boolean): Map<Send, string> {
+  const lines = new Map<Send, string>();
+  for (const [frame, group] of Map.groupBy(sends, ({ stack }) => stack[depth])) {
+    const differIn = (traitOf: (send: Send) => unknown): boolean =>
+      new Set(group.map(traitOf)).size > 1;
+    const sendsAll = areAll && group.length === sends.length;
+    const isHelper =
+      differIn(({ stack }) => stack.join()) && (sendsAll || differIn(({ kind }) => kind));
+    const callers = isHelper ? chooseLines(group, depth + 1, sendsAll) : undefined;
+    for (const send of group)
+      lines.set(send, callers?.get(send) ?? frame ?? send.stack[depth - 1]!);
+  }
+  return lines;
+}
+
+function describeFiles(operations: readonly FileOperation[]): string[] {
+  const texts = operations.flatMap(({ do: kind, path = 'all files', to, at }) => {
+    const verb = VERBS[kind];
+    const object = (path === '.' || path === '' ? 'its folder' : path) + (to ? ` to ${to}` : '');
+    return verb === undefined ? [] : withLine(`${verb} ${object}`, at);
+  });
+  return texts.filter((text, index) => text !== texts[index - 1]);
+}
