@@ -31,7 +31,7 @@ function inputKindOf(action: NodeAction): unknown {
   return 'message' in action ? kindOf(action.message) : action.do;
 }
 
-const partiesOf = (action: NodeAction): unknown =>
+const partiesOf = (action: NodeAction): string | null =>
   'message' in action ? [action.from, action.to].sort().join() : actingNode(action);
 
 /** Steps whose messages never arrive, such as surplus replies and idle ticks. */
@@ -73,6 +73,21 @@ export function listRepeats(steps: readonly Step[]): number[][] {
     }
   }
   return allSeries.filter((ids) => ids.length > 1);
+}
+
+/**
+ * Returns the ids of each request, of each node's crashes and restarts, and of the messages between
+ * each two nodes. A failure often needs none of such a whole, although it needs every step of a part.
+ */
+export function listWholes(steps: readonly Step[]): number[][] {
+  const wholeOf = ({ id, action }: Step): string | undefined => {
+    if (action.do === 'propose') return `request ${id}`;
+    if (action.do === 'crash' || action.do === 'restart') return `restarts ${action.node}`;
+    return 'message' in action ? `link ${partiesOf(action)}` : undefined;
+  };
+  const wholes = Map.groupBy(steps, wholeOf);
+  wholes.delete(undefined);
+  return [...wholes.values()].map((whole) => whole.map(({ id }) => id));
 }
 
 /** Deliveries of messages that a later one on their link has overtaken. Nodes ignore most of them. */

@@ -2,14 +2,14 @@
  * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
  * each attempt is asynchronous and may remove more actions than it was asked to.
  *
- * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
- * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
- * the actions to remove from a plan (plan.ts), and smaller-cluster.ts the nodes. forecast.ts tells
- * which trials are not worth a run.
+ * In this folder, adapted-run.ts runs a schedule whose messages have changed, and similarity.ts
+ * compares messages. cuts.ts chooses the actions to remove from a plan (plan.ts), and
+ * smaller-cluster.ts the nodes. forecast.ts tells which trials are not worth a run.
  */
 
 import type { Finding } from '../../../check/rules/finding.js';
 import { kindOfAction } from '../../../schedule/actions.js';
+import { causalPast } from '../../../schedule/causal-past.js';
 import { listFaults, withoutFault } from '../../../schedule/machine-faults.js';
 import {
   type NodeAction,
@@ -23,8 +23,7 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { StopCondition } from '../trace-recorder.js';
 import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
 import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
-import { causalPast } from './causal-past.js';
-import { CutChooser, lastDeadEnds, listRepeats } from './cuts.js';
+import { CutChooser, lastDeadEnds, listRepeats, listWholes } from './cuts.js';
 import { Forecast, keyOfPlan } from './forecast.js';
 import { mergeTicks, withCrashesAfterSteps } from './plan.js';
 import { listMerges, listRemovals, renameNodes } from './smaller-cluster.js';
@@ -91,6 +90,11 @@ const SHORT_SCHEDULE_STEPS = 50;
 const FIRST_PATIENCE = 30;
 
 const isNetworkFault = ({ action }: Step): boolean => kindOfAction(action).role === 'loss';
+
+const isDuplicate = ({ action }: Step): boolean => action.do === 'duplicate';
+
+const isCrashOrRestart = ({ action }: Step): boolean =>
+  action.do === 'crash' || action.do === 'restart';
 
 /** A stuck run always keeps its liveness phase. */
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
@@ -165,6 +169,8 @@ class Shrinker {
     await this.moveCrashesOutOfSteps();
     await this.removeNodes();
     if (this.steps.length > SHORT_SCHEDULE_STEPS) await this.keepShortEnding();
+    await this.removeGroups(listWholes(this.steps));
+    await this.keepCausalPast();
     await this.removeChunks(FIRST_PATIENCE, SHORT_SCHEDULE_STEPS);
     for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
       costBefore = this.cost;
@@ -173,7 +179,7 @@ class Shrinker {
       await this.loseKeptWrites();
       await this.removeSingleFaults();
       await this.removeDeadEnds();
-      await this.removeRepeats();
+      await this.removeGroups(listRepeats(this.steps));
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
       await this.useSmallerCluster(listMerges);
@@ -304,8 +310,8 @@ class Shrinker {
   }
 
   /** The ticks of a timeout, or the replies to a broadcast, may go together although each is needed. */
-  private async removeRepeats(): Promise<void> {
-    for (const ids of listRepeats(this.steps))
+  private async removeGroups(groups: readonly (readonly number[])[]): Promise<void> {
+    for (const ids of groups)
       await this.trySteps(
         without(this.steps, ({ id }) => ids.includes(id)),
         'substitute',
@@ -322,7 +328,7 @@ class Shrinker {
       );
   }
 
-  /** A program's report says which faults of a machine its failure needs, so these trials are free. */
+  /** A program's report says which faults its failure needs, so these trials are free. */
   private async removeKindsOfFault(): Promise<void> {
     if (this.run.cluster.machines === undefined) return;
     const kinds = new Set(this.steps.flatMap(({ action }) => listFaults(action)));
@@ -331,6 +337,9 @@ class Shrinker {
         this.steps.map((step) => ({ ...step, action: withoutFault(step.action, kind) })),
         'substitute',
       );
+    for (const isOfKind of [isDuplicate, isCrashOrRestart])
+      if (this.steps.some(isOfKind))
+        await this.runSteps(without(this.steps, isOfKind), 'substitute');
     if (this.steps.some(({ action }) => cutOf(action) !== undefined))
       await this.runSteps(
         withCrashesAfterSteps(this.steps, () => true),

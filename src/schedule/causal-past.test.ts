@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { NodeAction } from '../../../schedule/schedule.js';
 import { causalPast } from './causal-past.js';
+import type { NodeAction } from './schedule.js';
 
 const message = (kind: 'deliver' | 'drop' | 'duplicate', from: string, to: string): NodeAction => ({
   do: kind,
