@@ -50,8 +50,8 @@ export interface Trace {
   readonly file: string;
   readonly header: TraceHeader;
   readonly headerLine: number;
-  /** Set if the reader sees numbered events instead of a file, as in a cluster's schedule. */
-  readonly citesEvents?: true;
+  /** Set if the reader sees a cluster's schedule instead of a file: each event's step, or 0 at the start. */
+  readonly steps?: readonly number[];
   /** The events in file order, excluding those of unknown kinds. */
   readonly events: readonly TracedEvent[];
   readonly warnings: readonly TraceWarning[];

@@ -13,14 +13,17 @@ import { eventAt } from './event-lookup.js';
 export const isMapped = ({ header }: Trace): boolean =>
   (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
 
-const linePrefixOf = ({ citesEvents }: Trace): string => (citesEvents ? 'event ' : 'line ');
+export const formatStep = (step: number): string => (step === 0 ? 'the start' : `step ${step}`);
+
+const isPlainFile = (trace: Trace): boolean =>
+  trace.places === undefined && trace.steps === undefined && !isMapped(trace);
 
 /**
  * Formats a trace line's location as `file:line`. If a map converted the trace from a program's
  * log, the location is in that original log file.
  */
 export function formatPlace(trace: Trace, line: number): string {
-  if (trace.citesEvents) return `event ${line}`;
+  if (trace.steps !== undefined) return formatStep(trace.steps[line - 1] ?? 0);
   if (isMapped(trace)) return eventAt(trace, line)?.loc ?? trace.file;
   const position = positionInTrace(trace, line);
   return `${position.file}:${position.line}`;
@@ -31,9 +34,7 @@ export function formatPlace(trace: Trace, line: number): string {
  * and as `file:line` otherwise.
  */
 export const formatLineReference = (trace: Trace, line: number): string =>
-  trace.places === undefined && !isMapped(trace)
-    ? `${linePrefixOf(trace)}${line}`
-    : formatPlace(trace, line);
+  isPlainFile(trace) ? `line ${line}` : formatPlace(trace, line);
 
 /** Returns the length of the folder prefix that all paths share, including its last separator. */
 function commonFolderLength([first = '', ...others]: readonly string[]): number {
@@ -54,14 +55,10 @@ function findSharedPrefix(trace: Trace): string {
 }
 
 /** Like `formatLineReference`, but without the folder or file that all events of the trace share. */
-export function formatShortPlace(
-  trace: Trace,
-  line: number,
-  linePrefix = linePrefixOf(trace),
-): string {
-  if (trace.places === undefined && !isMapped(trace)) return `${linePrefix}${line}`;
+export function formatShortPlace(trace: Trace, line: number, linePrefix = 'line '): string {
+  if (isPlainFile(trace)) return `${linePrefix}${line}`;
   const place = formatPlace(trace, line);
-  if (eventAt(trace, line) === undefined) return place;
+  if (trace.steps !== undefined || eventAt(trace, line) === undefined) return place;
   if (!sharedPrefixByTrace.has(trace)) sharedPrefixByTrace.set(trace, findSharedPrefix(trace));
   const prefix = sharedPrefixByTrace.get(trace)!;
   return `${prefix.endsWith(':') ? linePrefix : ''}${place.slice(prefix.length)}`;

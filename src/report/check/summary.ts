@@ -130,8 +130,26 @@ export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSumm
   const isExplanation = cause.unresolved !== true && cause.severity !== 'consensus';
   const label = isExplanation ? 'Cause' : findingLabel(cause);
   const violation = summarizeViolation(result, cause, verbose, label);
+  const facts = [...violation.facts, ...describeSlips(result)];
+  const values = cause === failure ? findConflictingValues(result, cause) : [];
+  // A schedule follows, which shows the events. So the two values are all that is left to say.
+  const isOnlyDisagreement =
+    result.trace.steps !== undefined && !verbose && values.length > 0 && cause.unresolved !== true;
+  if (isOnlyDisagreement) {
+    const hints = facts.filter(([name]) => name === 'Hint').map((fact) => fact.join(': '));
+    const disagreement = {
+      heading: `The nodes disagree${slotSuffix(cause.slot)}`,
+      facts: [...values.map(({ text }) => text), ...hints],
+      steps: [],
+    };
+    return {
+      ...headline,
+      blocks: [disagreement, ...summarizeUsedQuorums(result)],
+      otherFindings: findings.filter(({ rule }) => rule !== cause.rule),
+    };
+  }
   const blocks = [
-    { ...violation, facts: [...violation.facts, ...describeSlips(result)] },
+    { ...violation, facts },
     ...(decisive === undefined || decisive.line === cause.line
       ? []
       : [summarizeViolation(result, decisive, verbose, 'Later violation')]),

@@ -2,17 +2,19 @@
 
 import { plural } from '../../base/base.js';
 import { truncateText } from '../../base/truncate-text.js';
-import type { Envelope } from '../../schedule/schedule.js';
+import type { Envelope, NodeAction } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
+import { type StepTraits, findLeadingSteps, isBookkeeping } from './folding.js';
 import { type Moment, describeOrigin, hasMessage } from './schedule-history.js';
 
 /** On a longer line, the reply would be hard to find. */
 const MAX_PAIRED_CHARS = 160;
 const MAX_TEXT_CHARS = 1000;
 
-const TCP_TIMER = /^tcp-(retry|keepalive)$/;
+/** As many as fit a screen. */
+const MAX_LINES = 25;
 
 export interface SocketLine {
   /** The steps on this line. */
@@ -22,9 +24,11 @@ export interface SocketLine {
   readonly notes: readonly string[];
 }
 
-export interface StepTraits {
-  readonly isMarked: (number: number) => boolean;
-  readonly hasEffects: (number: number) => boolean;
+/** A line that may still be joined with the next. Only one about messages has a route. */
+interface Entry {
+  readonly numbers: readonly number[];
+  readonly route?: { readonly start: string; readonly peers: readonly string[] };
+  readonly text: string;
 }
 
 interface Delivery extends Omit<Envelope, 'message'>, ProgramMessage {
@@ -38,18 +42,42 @@ interface Delivery extends Omit<Envelope, 'message'>, ProgramMessage {
 export const usesSockets = (history: readonly Moment[]): boolean =>
   history.some(({ sent }) => sent.some(({ message }) => sentTextOf(message) !== undefined));
 
+/**
+ * Folds the steps that do not lead to `outcomes`, if there are any, and those of TCP. A schedule that
+ * is still too long also loses the timers and duplications that show nothing but themselves.
+ */
 export function listSocketLines(
   history: readonly Moment[],
-  { isMarked, hasEffects }: StepTraits,
+  traits: StepTraits,
+  outcomes: readonly number[],
 ): SocketLine[] {
   const connections = new Connections(history);
-  const actionOf = (step: number) => history[step]!.action!;
-  const isPlain = (step: number): boolean => !isMarked(step) && !hasEffects(step);
+  const isPlain = (step: number): boolean => !traits.isMarked(step) && !traits.hasEffects(step);
+  const actionOf = (step: number): NodeAction => history[step]!.action!;
+  const leading = outcomes.length === 0 ? undefined : findLeadingSteps(history, outcomes);
   const shown = [...history.keys()]
     .slice(1)
+    .filter((step) => leading?.has(step) ?? true)
     .filter((step) => !isPlain(step) || !isBookkeeping(history[step]!, step, connections));
-  const deliveries = listDeliveries(history, connections);
   const notes = connections.explainTimeouts(shown.filter((step) => actionOf(step).do === 'fire'));
+  const lines = arrange(history, connections, traits, shown, notes);
+  if (lines.length <= MAX_LINES || leading === undefined) return lines;
+  const isMinor = (step: number): boolean =>
+    ['fire', 'duplicate'].includes(actionOf(step).do) && isPlain(step) && !notes.has(step);
+  const major = shown.filter((step) => !isMinor(step));
+  return arrange(history, connections, traits, major, notes);
+}
+
+function arrange(
+  history: readonly Moment[],
+  connections: Connections,
+  { isMarked, hasEffects }: StepTraits,
+  shown: readonly number[],
+  notes: ReadonlyMap<number, readonly string[]>,
+): SocketLine[] {
+  const actionOf = (step: number): NodeAction => history[step]!.action!;
+  const isPlain = (step: number): boolean => !isMarked(step) && !hasEffects(step);
+  const deliveries = listDeliveries(history, connections, new Set(shown));
 
   const shownBetween = (after: number, before: number): number[] =>
     shown.filter((step) => after < step && step < before);
@@ -59,41 +87,39 @@ export function listSocketLines(
         deliveries.has(other) && deliveries.get(other)!.round === deliveries.get(step)?.round,
     );
 
-  function listRemarks(step: number, { sentIn, remarks, at }: ProgramMessage): string {
-    const isDelayed = actionOf(step).do === 'deliver' && !isPrompt(sentIn, step);
+  function describeMessage(step: number, { text, sentIn, remarks, at }: ProgramMessage): string {
     const { duplicatedIn } = history[step]!.origin ?? {};
+    const isLate = !isPrompt(sentIn, step) || duplicatedIn !== undefined;
     const origin = describeOrigin({ sentIn, ...(duplicatedIn && { duplicatedIn }) });
-    const all = [at ?? [], isDelayed ? origin : [], remarks].flat();
-    return all.length === 0 ? '' : ` (${all.join('; ')})`;
+    const all = [at ?? [], actionOf(step).do === 'deliver' && isLate ? origin : [], remarks].flat();
+    return truncateText(text, MAX_TEXT_CHARS) + (all.length === 0 ? '' : ` (${all.join('; ')})`);
   }
 
-  function describeStep(step: number): string {
+  function describeStep(step: number): Entry {
     const [action, message] = [actionOf(step), messageOf(history[step]!, step, connections)];
-    if (!hasMessage(action) || message === undefined) return formatNodeAction(action);
-    const text = truncateText(message.text, MAX_TEXT_CHARS) + listRemarks(step, message);
-    return `${action.do} ${action.from} -> ${action.to}: ${text}`;
+    if (!hasMessage(action) || message === undefined)
+      return { numbers: [step], text: formatNodeAction(action) };
+    const route = { start: `${action.do} ${action.from} ->`, peers: [action.to] };
+    return { numbers: [step], route, text: describeMessage(step, message) };
   }
 
   /** A reply may move up past other steps of its round, unless that would reorder what they show. */
-  function pairWithReply(step: number): SocketLine | undefined {
+  function pairWithReply(step: number): Entry | undefined {
     const replyIn = shown.find((other) => deliveries.get(other)?.callIn === step);
     if (replyIn === undefined || isMarked(step) || isMarked(replyIn)) return undefined;
     const [call, reply] = [deliveries.get(step)!, deliveries.get(replyIn)!];
     const passed = shownBetween(step, replyIn);
-    const mayMove = passed.length === 0 || [...passed, replyIn].every(isPlain);
+    const mayMove = passed.length === 0 || isPlain(replyIn);
     const fits = call.text.length + reply.text.length <= MAX_PAIRED_CHARS;
     if (!isPrompt(step, replyIn) || !mayMove || !fits) return undefined;
     return {
       numbers: [step, replyIn],
-      label: `${step}${passed.length === 0 ? '-' : ','}${replyIn}`,
-      text:
-        `deliver ${call.from} <-> ${call.to}: ${call.text}${listRemarks(step, call)}` +
-        `  =>  ${reply.text}${listRemarks(replyIn, reply)}`,
-      notes: [],
+      route: { start: `deliver ${call.from} <->`, peers: [call.to] },
+      text: `${describeMessage(step, call)}  =>  ${describeMessage(replyIn, reply)}`,
     };
   }
 
-  function joinTimers(index: number): SocketLine | undefined {
+  function joinTimers(index: number): Entry | undefined {
     const isPlainTimer = (step: number | undefined): boolean =>
       step !== undefined && actionOf(step).do === 'fire' && isPlain(step);
     let end = index;
@@ -101,34 +127,42 @@ export function listSocketLines(
     const numbers = shown.slice(index, end);
     if (numbers.length < 2) return undefined;
     const timers = truncateText(listTimers(numbers.map(actionOf)), MAX_TEXT_CHARS);
-    return {
-      numbers,
-      label: `${numbers[0]}-${numbers.at(-1)}`,
-      text: `fire ${plural(numbers.length, 'timer')}: ${timers}`,
-      notes: [...new Set(numbers.flatMap((step) => notes.get(step) ?? []))],
-    };
+    return { numbers, text: `fire ${plural(numbers.length, 'timer')}: ${timers}` };
   }
 
-  const taken = new Set<number>();
-  return shown.flatMap((step, index) => {
-    if (taken.has(step)) return [];
-    const line = pairWithReply(step) ??
-      joinTimers(index) ?? {
-        numbers: [step],
-        label: String(step),
-        text: describeStep(step),
-        notes: notes.get(step) ?? [],
-      };
-    for (const number of line.numbers) taken.add(number);
-    return [line];
-  });
-}
+  /** Joins the copies of a broadcast, if they get the same reply. */
+  function joinCopies(first: Entry | undefined, second: Entry): Entry | undefined {
+    if (first?.route === undefined || first.route.start !== second.route?.start) return undefined;
+    const numbers = [...first.numbers, ...second.numbers].sort((a, b) => a - b);
+    const peers = [...first.route.peers, ...second.route.peers];
+    const isBroadcast = first.text === second.text && new Set(peers).size === peers.length;
+    if (!isBroadcast || numbers.some(isMarked)) return undefined;
+    return { ...first, numbers, route: { ...first.route, peers } };
+  }
 
-function isBookkeeping({ action }: Moment, step: number, connections: Connections): boolean {
-  if (action?.do === 'fire')
-    return TCP_TIMER.test(action.timer) && !connections.sendingSteps.has(step);
-  const isOnSegment = action !== undefined && hasMessage(action) && segmentOf(action) !== undefined;
-  return isOnSegment && !connections.messages.has(step);
+  function labelOf(numbers: readonly number[]): string {
+    if (numbers.length === 1) return String(numbers[0]);
+    const [first, last] = [numbers[0]!, numbers.at(-1)!];
+    const isRange = shownBetween(first, last).every((step) => numbers.includes(step));
+    return isRange ? `${first}-${last}` : numbers.join();
+  }
+
+  const entries: Entry[] = [];
+  const taken = new Set<number>();
+  for (const [index, step] of shown.entries()) {
+    if (taken.has(step)) continue;
+    const entry = pairWithReply(step) ?? joinTimers(index) ?? describeStep(step);
+    for (const number of entry.numbers) taken.add(number);
+    const joined = joinCopies(entries.at(-1), entry);
+    if (joined !== undefined) entries.pop();
+    entries.push(joined ?? entry);
+  }
+  return entries.map(({ numbers, route, text }) => ({
+    numbers,
+    label: labelOf(numbers),
+    text: route === undefined ? text : `${route.start} ${route.peers.join(', ')}: ${text}`,
+    notes: [...new Set(numbers.flatMap((step) => notes.get(step) ?? []))],
+  }));
 }
 
 function messageOf(
@@ -146,6 +180,7 @@ function messageOf(
 function listDeliveries(
   history: readonly Moment[],
   connections: Connections,
+  shown: ReadonlySet<number>,
 ): Map<number, Delivery> {
   const deliveries = new Map<number, Delivery>();
   /** A program may have to connect before it can write its reply. */
@@ -158,7 +193,8 @@ function listDeliveries(
   for (const [step, moment] of history.entries()) {
     const { action } = moment;
     const message = messageOf(moment, step, connections);
-    if (action?.do !== 'deliver' || message === undefined || message.isFailure === true) continue;
+    if (action?.do !== 'deliver' || !shown.has(step)) continue;
+    if (message === undefined || message.isFailure === true) continue;
     const { from, to } = action;
     const cause = causeOf(message.sentIn);
     const call = deliveries.get(cause);

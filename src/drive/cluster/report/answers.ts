@@ -20,6 +20,8 @@ const TOO_LITTLE = ', which is too little evidence for an answer';
 
 const shownRunOf = (finding: ClusterFinding): ClusterFinding => finding.shortRun ?? finding;
 
+const isStall = ({ severity }: ClusterFinding): boolean => severity === 'liveness';
+
 const violatesRule = ({ rule, severity }: ClusterFinding): boolean =>
   rule !== ASSERTION && severity !== 'liveness';
 
@@ -71,7 +73,7 @@ function describeLosses(stall: ClusterFinding): string {
 
 function answerProgress(report: ClusterReport): string {
   const { findings, reached, bounds, suspectedStalls } = report;
-  const stall = findings.find(({ severity }) => severity === 'liveness');
+  const stall = findings.find(isStall);
   if (findings.some(({ verdict }) => verdict === 'unsafe') && stall === undefined)
     return 'not judged, because safety comes first';
   if (findings.some(({ rule }) => rule === ASSERTION))
@@ -117,9 +119,21 @@ function answerFaults({ findings, reached, verdict }: ClusterReport): LabelledDe
   return met === '' ? [] : [['Faults', `the program also met ${met}`]];
 }
 
-export const listAnswers = (report: ClusterReport, facts: ProgramFacts): LabelledDetail[] => [
-  ['Safety', answerSafety(report)],
-  ['Progress', answerProgress(report)],
-  ['Restarts', answerRestarts(report, facts)],
-  ...answerFaults(report),
-];
+/** The headline of an unsafe test has answered for safety, and only its failure's faults matter. */
+export function listAnswers(report: ClusterReport, facts: ProgramFacts): LabelledDetail[] {
+  const { findings } = report;
+  const isUnsafe = findings[0]?.verdict === 'unsafe' && violatesRule(findings[0]);
+  const answers: [isShown: boolean, ...LabelledDetail][] = [
+    [!isUnsafe, 'Safety', answerSafety(report)],
+    [!isUnsafe || findings.some(isStall), 'Progress', answerProgress(report)],
+    [
+      !isUnsafe || stepsThat('restart', findings[0]!).length > 0,
+      'Restarts',
+      answerRestarts(report, facts),
+    ],
+  ];
+  return [
+    ...answers.filter(([isShown]) => isShown).map(([, ...answer]) => answer),
+    ...answerFaults(report),
+  ];
+}

@@ -20,7 +20,6 @@ import {
   type RunSetup,
   actingNode,
 } from '../../../schedule/schedule.js';
-import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { Terms } from '../../terms.js';
 import { decideVerdict } from '../../verdict.js';
@@ -248,6 +247,7 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
         ? withAdapterSlips(result, run.cluster)
         : result,
       new Terms(hosts.hello),
+      events.map(({ action }, index) => (index < run.cluster.startEventCount ? 0 : action + 1)),
     ),
     // The events that these rules lack are ignored, so the adapter cannot supply them.
     ...(hosts.hello.outcomesOnly && {
@@ -320,14 +320,17 @@ function harmOf(failure: ReportedFailure, cause: Finding): Harm {
   return { observed: true, rule, line, at, expected, got, because };
 }
 
-const citingEvents = (trace: Trace): Trace => ({ ...trace, citesEvents: true });
-
-const forAdapter = (result: CheckResult, { place }: Terms): ResultWithAudience => ({
+/** `steps` has the number of each event's step, which the report cites. */
+const forAdapter = (
+  result: CheckResult,
+  { place }: Terms,
+  steps: readonly number[],
+): ResultWithAudience => ({
   ...result,
   placeOfDeclarations: place,
-  trace: citingEvents(result.trace),
+  trace: { ...result.trace, steps },
   ...(result.slots && {
-    slots: new Map([...result.slots].map(([slot, trace]) => [slot, citingEvents(trace)])),
+    slots: new Map([...result.slots].map(([slot, trace]) => [slot, { ...trace, steps }])),
   }),
 });
 

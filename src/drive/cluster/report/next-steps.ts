@@ -1,6 +1,7 @@
 /** Says what to do after a cluster test. */
 
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { adviseRealTimers } from '../../adapter/host-limits.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { CommonReport } from '../../common-report.js';
@@ -22,10 +23,13 @@ import { adviseOnFaults } from './machine-faults.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 import { adviseWeakSearch } from './weak-search.js';
 
-const adviseOnDuplicates = (terms: Terms): string =>
-  'This schedule fails only if a message arrives twice. If your transport rules that out, ' +
-  `${terms.declare('links', '{"once": true}')}. ` +
-  'TCP does not rule it out if a node resends a message, such as after reconnecting.';
+/** A program's transport is known: its TCP never repeats a write, and its UDP may. */
+const adviseOnDuplicates = (hello: HelloAnswer): string =>
+  hello.caps?.sockets === true
+    ? 'This schedule fails only if a datagram arrives twice, as UDP allows. Count each sender once, and make sure that a repeated request changes nothing.'
+    : 'This schedule fails only if a message arrives twice. If your transport rules that out, ' +
+      `${new Terms(hello).declare('links', '{"once": true}')}. ` +
+      'TCP does not rule it out if a node resends a message, such as after reconnecting.';
 
 const ROLE_OUTAGE_ADVICE =
   'An outage may also cut off half of the leaders, learners and clients. If the design needs one of ' +
@@ -44,6 +48,9 @@ const SEPARATE_NODES_ADVICE =
   'No node sent a message to another in this run. Check that the adapter starts one replica at each ' +
   'node, and gives it its peers. If the replicas are objects of one process that call each other, ' +
   'each node holds a whole cluster, and this result says nothing about the program.';
+
+const INSPECTION_ADVICE =
+  'To inspect the events, write them with --save-trace FILE and run "paxcheck check FILE".';
 
 const isConflict = ({ rule, cause }: ClusterFinding): boolean =>
   ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule);
@@ -92,7 +99,7 @@ export function listNextSteps(
       ...(needsTime && verdict === 'inconclusive' ? [MORE_TIME_ADVICE] : []),
     ]),
     ...(failures.some(({ needsDuplicate }) => needsDuplicate === true)
-      ? [adviseOnDuplicates(new Terms(harness.hosts.hello))]
+      ? [adviseOnDuplicates(hello)]
       : []),
     ...(!outcomesOnly && hasIncompletePhase2Log(harness) && findings.some(lacksVotes)
       ? [
@@ -170,8 +177,8 @@ function suggestNextSteps(
       ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(harness.hosts.hello)]),
       ...adviseClocks(findings, new Terms(hello)),
       ...new Set(stallAdvice),
-      'To inspect the events, write them with --save-trace ' +
-        'FILE and run "paxcheck check FILE".',
+      // A program's events are mostly decisions, and its schedule says more.
+      ...(hello.caps?.sockets === true ? [] : [INSPECTION_ADVICE]),
     ];
   if (verdict !== 'conforms') return [];
   if (results.replayed !== undefined)
