@@ -188,6 +188,25 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
     await page.locator('.step.now .cited').waitFor();
   });
 
+  it("shows a program's lines, files and decoded messages, as text", async () => {
+    const steps = GOSSIP.steps!.map((step) => ({
+      ...step,
+      files: [`wrote ${MARKUP}`],
+      ...(step.out && {
+        out: step.out.map((sent) => ({ ...sent, at: `${MARKUP}:7`, text: `Tell(${MARKUP})` })),
+      }),
+    }));
+    await open({ ...GOSSIP, steps });
+    expect(await details().getByRole('definition').allInnerTexts()).toEqual(
+      expect.arrayContaining([
+        `Tell(${MARKUP})`,
+        `sent in step 1 at ${MARKUP}:7, duplicated in step 3`,
+        `wrote ${MARKUP}`,
+      ]),
+    );
+    expect(await page.locator('img, #page script').count()).toBe(0);
+  });
+
   it('spells out direction overrides and terminal escapes', async () => {
     await open(JSON.stringify(GOSSIP).replaceAll(MARKUP, String.raw`\u202e\u001b`));
     const markup = await page.locator('#page').innerHTML();

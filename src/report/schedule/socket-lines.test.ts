@@ -56,13 +56,18 @@ const reboot = (node: string): Step[] => [crash(node), [{ do: 'restart', node }]
 const printing = ([action, step]: Step): Step => [action, { ...step, printed: ['hi'] }];
 const partition: Step = [{ do: 'partition', groups: [['n1'], ['n2', 'n3']] }];
 
-function show(run: readonly Step[], failingStep = 0, verbose = false): string[] {
+function show(
+  run: readonly Step[],
+  failingStep = 0,
+  verbose = false,
+  events: number[] = [],
+): string[] {
   const actions = run.map(([action]) => action);
   const steps = run.map(([action, step]) => {
     const node = actingNode(action);
     return { ...(node !== null && { node }), ...step };
   });
-  const marks = { step: failingStep - 1, cited: [], events: new Set<number>() };
+  const marks = { step: failingStep - 1, cited: [], events: new Set(events) };
   return describeSteps({ nodes: 3, actions, steps }, marks, verbose).map((line) => line.trim());
 }
 
@@ -70,7 +75,7 @@ function show(run: readonly Step[], failingStep = 0, verbose = false): string[] 
 const bodyOf = (run: readonly Step[], failingStep?: number): string[] =>
   show(run, failingStep)
     .slice(1)
-    .filter((line) => !line.includes('bookkeeping'));
+    .filter((line) => !line.includes('minor step'));
 
 const numbersOf = (run: readonly Step[], failingStep?: number): string =>
   bodyOf(run, failingStep)
@@ -91,7 +96,7 @@ describe('a call over TCP', () => {
     expect(show(call)).toEqual([
       '1. propose "x" at n1',
       '4-5. deliver n1 <-> n2: prepare  =>  promise',
-      "(3 more steps of TCP's bookkeeping with --verbose)",
+      '(--verbose adds 3 minor steps)',
     ]);
   });
 
@@ -193,10 +198,18 @@ describe('the replies to a broadcast', () => {
   const calls = [propose(to2, to3), deliver(to2, from2), deliver(to3, from3)];
 
   it('join their calls', () => {
-    expect(bodyOf([...calls, deliver(from2), deliver(from3)])).toEqual([
+    const refusal = datagram('n3', 'n1', 'refusal');
+    const run = [...calls.slice(0, 2), deliver(to3, refusal), deliver(from2), deliver(refusal)];
+    expect(bodyOf(run)).toEqual([
       '2,4. deliver n1 <-> n2: prepare  =>  promise',
-      '3,5. deliver n1 <-> n3: prepare  =>  promise',
+      '3,5. deliver n1 <-> n3: prepare  =>  refusal',
     ]);
+  });
+
+  it('share a line if they are equal, unless one is marked', () => {
+    const run = [...calls, deliver(from2), deliver(from3)];
+    expect(bodyOf(run)).toEqual(['2-5. deliver n1 <-> n2, n3: prepare  =>  promise']);
+    expect(numbersOf(run, 5)).toBe('2,4 3 5');
   });
 
   it('do not move past a fault', () => {
@@ -434,5 +447,52 @@ describe('a connection that a calm start has opened and used', () => {
     expect(
       bodyOf([propose(), down, up, push, deliver(reply, dialer.control('reset'))]).at(-1),
     ).toBe('5. deliver n2 -> n1: promise (rejected; n1 crashed in step 2)');
+  });
+});
+
+describe('a run that ends in a wrong decision', () => {
+  const [to2, to3] = [datagram('n1', 'n2', 'accept'), datagram('n1', 'n3', 'accept')];
+  const showFailure = (run: readonly Step[], verbose = false) =>
+    show(run, run.length, verbose, [1]);
+
+  it('folds the steps that cannot have influenced it, but no fault', () => {
+    const run = [propose(to2, to3), deliver(to3), crash('n3'), fire('late'), deliver(to2)];
+    expect(showFailure(run)).toEqual([
+      '1. propose "x" at n1',
+      '3. crash n3',
+      '! 5. deliver n1 -> n2: accept (sent in step 1)',
+      '(--verbose adds 2 minor steps)',
+    ]);
+    expect(showFailure(run, true).filter((line) => /^(! )?\d\./.test(line))).toHaveLength(5);
+  });
+
+  it.each([
+    [12, 25],
+    [13, 14],
+  ])('after %i rounds with a timer each has %i lines', (rounds, lineCount) => {
+    const run = Array.from({ length: rounds }, (_, round) => {
+      const ping = datagram('n1', 'n2', `ping ${round}`);
+      return [fire('sleep', ping), deliver(ping)];
+    }).flat();
+    const lines = showFailure([propose(), ...run]);
+    expect(lines.filter((line) => /^(! )?\d+\./.test(line))).toHaveLength(lineCount);
+  });
+
+  it('shows only what the marked steps print, if the program prints much', () => {
+    const [request, step] = propose(to2);
+    const talk = Array.from({ length: 12 }, (_, line) => `line ${line}`);
+    expect(showFailure([[request, { ...step, printed: talk }], printing(deliver(to2))])).toEqual([
+      '1. propose "x" at n1',
+      '! 2. deliver n1 -> n2: accept',
+      'printed: hi',
+      '(--verbose adds 12 printed lines)',
+    ]);
+  });
+
+  it('names the line and the readable form of a write that TCP has resent', () => {
+    const retry = dialer.retry('prepare');
+    const out = [{ to: 'n2', message: prepare.message, at: 'node.py:7', text: 'Prepare(n=1)' }];
+    const run: Step[] = [[propose()[0], { out }], fire('tcp-retry', retry), deliver(retry)];
+    expect(showFailure(run)).toContain('! 3. deliver n1 -> n2: Prepare(n=1) (node.py:7)');
   });
 });

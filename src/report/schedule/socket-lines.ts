@@ -2,7 +2,7 @@
 
 import { plural } from '../../base/base.js';
 import { truncateText } from '../../base/truncate-text.js';
-import type { Envelope, NodeAction } from '../../schedule/schedule.js';
+import { type Envelope, type NodeAction, actingNode } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
@@ -109,7 +109,8 @@ function arrange(
     if (replyIn === undefined || isMarked(step) || isMarked(replyIn)) return undefined;
     const [call, reply] = [deliveries.get(step)!, deliveries.get(replyIn)!];
     const passed = shownBetween(step, replyIn);
-    const mayMove = passed.length === 0 || isPlain(replyIn);
+    const passedAtCaller = passed.filter((other) => actingNode(actionOf(other)) === call.from);
+    const mayMove = passed.length === 0 || [...passedAtCaller, replyIn].every(isPlain);
     const fits = call.text.length + reply.text.length <= MAX_PAIRED_CHARS;
     if (!isPrompt(step, replyIn) || !mayMove || !fits) return undefined;
     return {

@@ -159,7 +159,7 @@ test('nodes whose decisions are ignored are shown no stall', async () => {
   expect([report.tested, report.findings, notices]).toEqual([false, [], []]);
 });
 
-test('an apparent violation is shown with its node and event', async () => {
+test('an apparent violation is shown with its node and step', async () => {
   const events: NodeEvent[] = [
     { kind: 'accept', ballot: 1, upto: 1 },
     { kind: 'accepted', ballot: 1, upto: 1 },
@@ -173,7 +173,7 @@ test('an apparent violation is shown with its node and event', async () => {
     REQUEST,
   );
   expect(describeClusterReport(report).join('\n')).toMatch(
-    /Apparent violation: event \d .* at n1[^]*Schedule.*\n! 1\. [^]*Reproduce/,
+    /Apparent violation: step 1 .* at n1[^]*Schedule.*\n! 1\. [^]*Reproduce/,
   );
 });
 
@@ -236,7 +236,7 @@ test('a second rule is shown under Also, with its step marked', async () => {
   const report = await replay(module, REQUEST, DELIVERY);
   const rule = 'promise-reports-highest-vote';
   const text = describeClusterReport(report).join('\n');
-  expect(text).toContain(`Also: event 5 [${rule}] at n2`);
+  expect(text).toContain(`Also: step 2 [${rule}] at n2`);
   expect(text).toContain('* 2. deliver');
   expect(report.findings[0]!.violations).toContainEqual(expect.objectContaining({ rule, line: 5 }));
 });

@@ -9,7 +9,7 @@ test.each(
     ['multi', { kind: 'decided', slot: 1 }],
     ['whole-log', { kind: 'applied', slot: 1 }],
   ] as const),
-)('a finding of the profile %s cites events, not lines', async (profile, decision) => {
+)('a finding of the profile %s cites steps, not events or lines', async (profile, decision) => {
   const module: NodeModule = {
     profiles: [profile],
     createNode: () => ({
@@ -19,6 +19,6 @@ test.each(
   };
   const { findings } = await driveClusterModule(module, 'nodes', { runs: 0, schedules: 5 });
   const text = [findings[0]!.check.slice(1), findings[0]!.verboseCheck!.slice(1)].flat().join('\n');
-  expect(text).toMatch(/(Cause|Violation): event \d/);
-  expect(text).not.toMatch(/lines? \d|events:\d/);
+  expect(text).toMatch(/(Cause|Violation): step 2/);
+  expect(text).not.toMatch(/(lines?|event) \d|events:\d/);
 });

@@ -1,0 +1,77 @@
+import { describe, expect, test } from 'vitest';
+import { readRecordedSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
+import { withProgramLines } from './program-lines.js';
+
+/** Returns the lines chosen for messages of these kinds, with these stacks. */
+function linesOf(...sends: [type: string, stack: string][]): (string | undefined)[] {
+  const out = sends.map(([type], index) => ({ to: 'n2', message: { type, index } }));
+  const lines = sends.map(([, stack], index) => ({ out: index, stack: stack.split(' ') }));
+  const [step] = withProgramLines([{ node: 'n1', out }], [{ out, lines }]);
+  return step!.out!.map(({ at }) => at);
+}
+
+describe("a message's line", () => {
+  test('is the innermost, however that is reached', () => {
+    expect(linesOf(['accept', 'a:1 a:8'], ['accept', 'a:1 a:9'], ['prepare', 'a:2 a:9'])).toEqual([
+      'a:1',
+      'a:1',
+      'a:2',
+    ]);
+  });
+
+  test('is the caller of the helpers through which all messages go', () => {
+    expect(linesOf(['data', 'net:1 net:5 a:2 a:9'], ['data', 'net:1 net:5 a:3 a:9'])).toEqual([
+      'a:2',
+      'a:3',
+    ]);
+  });
+
+  test('is the caller of a helper that sends several kinds', () => {
+    expect(
+      linesOf(['prepare', 'call:1 a:2'], ['accept', 'call:1 a:3'], ['promise', 'a:7 a:20']),
+    ).toEqual(['a:2', 'a:3', 'a:7']);
+  });
+
+  test('is the helper itself if nothing calls it', () => {
+    expect(linesOf(['prepare', 'queue:1'], ['accept', 'queue:1'])).toEqual(['queue:1', 'queue:1']);
+    expect(linesOf(['prepare', 'call:1'], ['accept', 'call:1 a:3'])).toEqual(['call:1', 'a:3']);
+  });
+
+  test('stays with it if the step lists its messages in another order', () => {
+    const out = [
+      { to: 'n3', message: 'm' },
+      { to: 'n2', message: 'm' },
+    ];
+    const [step] = withProgramLines(
+      [{ node: 'n1', out: out.toReversed() }],
+      [{ out, lines: [{ out: 0, stack: ['a:3'] }] }],
+    );
+    expect(step!.out).toEqual([out[1], { ...out[0], at: 'a:3' }]);
+  });
+});
+
+test('files and printed lines get their lines, and survive in a saved schedule', () => {
+  const write = { do: 'write', path: 'new', at: 'a:1', out: 0, events: 0 } as const;
+  const steps = withProgramLines(
+    [{ node: 'n1', printed: ['chosen x', 'from a library'] }],
+    [
+      {
+        lines: [{ printed: 'chosen x', stack: ['a:5', 'a:9'] }],
+        files: [write, write, { ...write, do: 'rename', to: 'state', at: 'a:2' }],
+      },
+    ],
+  );
+  const schedule: Schedule = {
+    ...{ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1 },
+    actions: [{ do: 'propose', node: 'n1', value: 'x' }],
+    steps,
+  };
+  expect(readRecordedSchedule(serializeSchedule(schedule)).steps).toEqual([
+    {
+      node: 'n1',
+      printed: ['chosen x (a:5)', 'from a library'],
+      files: ['wrote new (a:1)', 'renamed new to state (a:2)'],
+    },
+  ]);
+});
