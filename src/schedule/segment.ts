@@ -24,6 +24,8 @@ export interface Segment {
 
 interface Part {
   readonly hasData: boolean;
+  /** Its writes, each in Base64. */
+  readonly writes: readonly unknown[];
   /** False for a shutdown, after which the sender still reads. */
   readonly isClose: boolean;
 }
@@ -74,15 +76,23 @@ export function segmentOf({ from, to, message }: Envelope): Segment | undefined 
   };
 }
 
+/** Returns a datagram's data in Base64, or undefined for any other message. */
+export function datagramOf({ message }: Envelope): unknown {
+  if (!isObject(message)) return undefined;
+  if (isObject(message.datagram)) return message.datagram.data;
+  return isObject(message.wire) ? message.wire.udp : undefined;
+}
+
 function listParts({ parts, segments }: Wire): Part[] {
   if (Array.isArray(parts))
-    return parts.map((part) => (isObject(part) ? partOf('data' in part, part.end) : partOf(false)));
+    return parts.map((part) => (isObject(part) ? partOf('data' in part ? [part.data] : [], part.end) : partOf([])));
   return (Array.isArray(segments) ? segments : []).map((part) =>
-    Array.isArray(part) ? partOf(part.length > 1, part[0]) : partOf(false),
+    Array.isArray(part) ? partOf(part.slice(1), part[0]) : partOf([]),
   );
 }
 
-const partOf = (hasData: boolean, ending: unknown = ''): Part => ({
-  hasData,
+const partOf = (writes: readonly unknown[], ending: unknown = ''): Part => ({
+  hasData: writes.length > 0,
+  writes,
   isClose: ending !== '' && ending !== 'shutdown',
 });
