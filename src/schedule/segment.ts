@@ -85,7 +85,9 @@ export function datagramOf({ message }: Envelope): unknown {
 
 function listParts({ parts, segments }: Wire): Part[] {
   if (Array.isArray(parts))
-    return parts.map((part) => (isObject(part) ? partOf('data' in part ? [part.data] : [], part.end) : partOf([])));
+    return parts.map((part) =>
+      isObject(part) ? partOf('data' in part ? [part.data] : [], part.end) : partOf([]),
+    );
   return (Array.isArray(segments) ? segments : []).map((part) =>
     Array.isArray(part) ? partOf(part.slice(1), part[0]) : partOf([]),
   );

@@ -7,7 +7,10 @@ test.skipIf(!canBuild)(
   { timeout: BUILD_MS },
   () => {
     expect(replayOldSchedule(new Project('encodings').folder, 'adapter.go', 'grpc')).toEqual(
-      expect.arrayContaining(['Acceptor/Prepare {1: 3, 2: 1}', 'Acceptor/Prepare reply {1: 3, 2: 1}']),
+      expect.arrayContaining([
+        'Acceptor/Prepare {1: 3, 2: 1}',
+        'Acceptor/Prepare reply {1: 3, 2: 1}',
+      ]),
     );
   },
 );

@@ -14,7 +14,9 @@ interface Hpack {
 }
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
-const FRAMES = 'data headers priority reset settings push ping goaway window continuation'.split(' ');
+const FRAMES = 'data headers priority reset settings push ping goaway window continuation'.split(
+  ' ',
+);
 const [END_HEADERS, PADDED, PRIORITY] = [0x04, 0x08, 0x20];
 const [FRAME_HEAD_BYTES, GRPC_HEAD_BYTES] = [9, 5];
 /** A text has no room for more messages of one stream. */
@@ -67,7 +69,8 @@ export class Http2Sender {
       const stream = reader.unsigned(4, 'big');
       const texts = this.readFrame(kind, flags, stream, new Reader(reader.take(size)));
       kinds.add(kind);
-      if (texts !== undefined) shown.set(stream, [...(shown.get(stream) ?? []), ...texts].slice(0, MAX_MESSAGES));
+      if (texts !== undefined)
+        shown.set(stream, [...(shown.get(stream) ?? []), ...texts].slice(0, MAX_MESSAGES));
     }
     this.unread = reader.rest;
     this.isLost = false;
@@ -75,11 +78,16 @@ export class Http2Sender {
       const name = this.calls.get(stream)?.name ?? 'HTTP/2';
       return [name, ...(this.isClient ? [] : ['reply']), ...texts].join(' ');
     });
-    return calls.join("; ") || `HTTP/2 ${[...kinds].join(", ")}`.trim();
+    return calls.join('; ') || `HTTP/2 ${[...kinds].join(', ')}`.trim();
   }
 
   /** Returns undefined for a frame that only maintains the connection. */
-  private readFrame(kind: string, flags: number, stream: number, frame: Reader): string[] | undefined {
+  private readFrame(
+    kind: string,
+    flags: number,
+    stream: number,
+    frame: Reader,
+  ): string[] | undefined {
     if (kind === 'reset') return ['(reset)'];
     if (!['data', 'headers', 'continuation'].includes(kind)) return undefined;
     const padding = flags & PADDED ? frame.unsigned(1) : 0;
@@ -94,7 +102,7 @@ export class Http2Sender {
     this.decompressor.execute();
     const headers = new Map<string, string>();
     type Header = { name: string; value: string } | null;
-    for (let header: Header; (header = this.decompressor.read() as Header) !== null; )
+    for (let header: Header; (header = this.decompressor.read() as Header) !== null;)
       headers.set(header.name, header.value);
     const path = headers.get(':path');
     if (path !== undefined) {

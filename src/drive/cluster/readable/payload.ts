@@ -22,7 +22,7 @@ const LENGTH_PREFIXES: readonly ((reader: Reader) => number)[] = [
   (reader) => Number(reader.varint()),
   (reader) => {
     const front = reader.rest.toString('latin1', 0, MAX_DECIMAL_PREFIX_BYTES);
-    const [prefix = '', digits] = /^ *(\d+) *(?::|\r?\n)?/.exec(front) ?? [];
+    const [prefix = '', digits] = /^ *(\d+)(?::|\r?\n| *)/.exec(front) ?? [];
     reader.take(prefix.length);
     return Number(digits);
   },
@@ -34,7 +34,7 @@ export const inflate = (bytes: Buffer): Buffer | undefined =>
     ? attempt(() => unzipSync(bytes, { maxOutputLength: MAX_PAYLOAD_BYTES }))
     : undefined;
 
-/** Lists the ways to divide the bytes into bodies. */
+/** Lists the ways to divide the bytes into bodies. The last is a bare one. */
 const listFramings = (bytes: Buffer): Buffer[][] =>
   LENGTH_PREFIXES.map((readLength) =>
     attempt(() =>
@@ -46,7 +46,7 @@ const listFramings = (bytes: Buffer): Buffer[][] =>
     ),
   )
     .filter((bodies) => bodies !== undefined)
-    .toSpliced(0, 0, [bytes]);
+    .concat([[bytes]]);
 
 /** All bodies together inflate to no more than one may. */
 function inflateAll(bodies: readonly Buffer[]): Buffer[] {

@@ -6,23 +6,44 @@ import { readableTextsOf } from './readable.js';
 
 /** From Python's pickle, protobuf and msgpack, and Go's go-msgpack and gob. */
 const SAMPLES = {
-  "pickle2": "gAJjX19tYWluX18KQWNjZXB0CnEAKYFxAX1xAihYBAAAAGtpbmRxA2NfX21haW5fXwpLaW5kCnEESwGFcQVScQZYBgAAAGJhbGxvdHEHY19fbWFpbl9fCkJhbGxvdApxCEsDWAIAAABuMXEJhnEKgXELWAUAAAB2YWx1ZXEMTnViLg==",
-  "pickle3": "gANjX19tYWluX18KQWNjZXB0CnEAKYFxAX1xAihYBAAAAGtpbmRxA2NfX21haW5fXwpLaW5kCnEESwGFcQVScQZYBgAAAGJhbGxvdHEHY19fbWFpbl9fCkJhbGxvdApxCEsDWAIAAABuMXEJhnEKgXELWAUAAAB2YWx1ZXEMTnViLg==",
-  "pickle4": "gASVYQAAAAAAAACMCF9fbWFpbl9flIwGQWNjZXB0lJOUKYGUfZQojARraW5klGgAjARLaW5klJOUSwGFlFKUjAZiYWxsb3SUaACMBkJhbGxvdJSTlEsDjAJuMZSGlIGUjAV2YWx1ZZROdWIu",
-  "pickle5": "gAWVYQAAAAAAAACMCF9fbWFpbl9flIwGQWNjZXB0lJOUKYGUfZQojARraW5klGgAjARLaW5klJOUSwGFlFKUjAZiYWxsb3SUaACMBkJhbGxvdJSTlEsDjAJuMZSGlIGUjAV2YWx1ZZROdWIu",
-  "slots": "gAWVNQAAAAAAAACMCF9fbWFpbl9flIwETmFja5STlCmBlE59lIwIcHJvbWlzZWSUigkAAAAAAAAAAMBzhpRiLg==",
-  "dictionary": "gAWVQgAAAAAAAAB9lCiMBHR5cGWUjAdwcm9taXNllIwFdm90ZXOUfZRLAV2UKEc/+AAAAAAAAIhDAXiUZXOMBHNlZW6Uj5QoSwKQdS4=",
-  "orderedDictionary": "gAWVKQAAAAAAAACMC2NvbGxlY3Rpb25zlIwLT3JkZXJlZERpY3SUk5QpUpSMAWGUSwFzLg==",
-  "cycle": "gAWVBgAAAAAAAABdlGgAYS4=",
-  "exponentialTree": "gAWVowAAAAAAAABdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlGgUaBRlaBNoE2VoEmgSZWgRaBFlaBBoEGVoD2gPZWgOaA5laA1oDWVoDGgMZWgLaAtlaApoCmVoCWgJZWgIaAhlaAdoB2VoBmgGZWgFaAVlaARoBGVoA2gDZWgCaAJlaAFoAWUu",
-  "protobuf": "CgF4EgYKAm4xEAMSDwoCbjIQ////////////AQ==",
-  "msgpack": "hKR0eXBlpmFjY2VwdKZiYWxsb3SSAwGldm90ZXOCB8ACxAH/omF0zwAAAQAAAAAA",
-  "goRpc": "gqNTZXEBrVNlcnZpY2VNZXRob2SsUGF4b3MuQWNjZXB0gqZCYWxsb3QDpVZhbHVloXg=",
-  "gob": "CP+AAQYBAXgA"
+  pickle2:
+    'gAJjX19tYWluX18KQWNjZXB0CnEAKYFxAX1xAihYBAAAAGtpbmRxA2NfX21haW5fXwpLaW5kCnEESwGFcQVScQZYBgAAAGJhbGxvdHEHY19fbWFpbl9fCkJhbGxvdApxCEsDWAIAAABuMXEJhnEKgXELWAUAAAB2YWx1ZXEMTnViLg==',
+  pickle3:
+    'gANjX19tYWluX18KQWNjZXB0CnEAKYFxAX1xAihYBAAAAGtpbmRxA2NfX21haW5fXwpLaW5kCnEESwGFcQVScQZYBgAAAGJhbGxvdHEHY19fbWFpbl9fCkJhbGxvdApxCEsDWAIAAABuMXEJhnEKgXELWAUAAAB2YWx1ZXEMTnViLg==',
+  pickle4:
+    'gASVYQAAAAAAAACMCF9fbWFpbl9flIwGQWNjZXB0lJOUKYGUfZQojARraW5klGgAjARLaW5klJOUSwGFlFKUjAZiYWxsb3SUaACMBkJhbGxvdJSTlEsDjAJuMZSGlIGUjAV2YWx1ZZROdWIu',
+  pickle5:
+    'gAWVYQAAAAAAAACMCF9fbWFpbl9flIwGQWNjZXB0lJOUKYGUfZQojARraW5klGgAjARLaW5klJOUSwGFlFKUjAZiYWxsb3SUaACMBkJhbGxvdJSTlEsDjAJuMZSGlIGUjAV2YWx1ZZROdWIu',
+  slots: 'gAWVNQAAAAAAAACMCF9fbWFpbl9flIwETmFja5STlCmBlE59lIwIcHJvbWlzZWSUigkAAAAAAAAAAMBzhpRiLg==',
+  dictionary:
+    'gAWVQgAAAAAAAAB9lCiMBHR5cGWUjAdwcm9taXNllIwFdm90ZXOUfZRLAV2UKEc/+AAAAAAAAIhDAXiUZXOMBHNlZW6Uj5QoSwKQdS4=',
+  orderedDictionary: 'gAWVKQAAAAAAAACMC2NvbGxlY3Rpb25zlIwLT3JkZXJlZERpY3SUk5QpUpSMAWGUSwFzLg==',
+  cycle: 'gAWVBgAAAAAAAABdlGgAYS4=',
+  exponentialTree:
+    'gAWVowAAAAAAAABdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlChdlGgUaBRlaBNoE2VoEmgSZWgRaBFlaBBoEGVoD2gPZWgOaA5laA1oDWVoDGgMZWgLaAtlaApoCmVoCWgJZWgIaAhlaAdoB2VoBmgGZWgFaAVlaARoBGVoA2gDZWgCaAJlaAFoAWUu',
+  protobuf: 'CgF4EgYKAm4xEAMSDwoCbjIQ////////////AQ==',
+  msgpack: 'hKR0eXBlpmFjY2VwdKZiYWxsb3SSAwGldm90ZXOCB8ACxAH/omF0zwAAAQAAAAAA',
+  goRpc: 'gqNTZXEBrVNlcnZpY2VNZXRob2SsUGF4b3MuQWNjZXB0gqZCYWxsb3QDpVZhbHVloXg=',
+  gob: 'CP+AAQYBAXgA',
 };
 
 /** Whether the client writes, and what, in three calls between two ends of @grpc/grpc-js. */
-const GRPC_WRITES: readonly (readonly [boolean, string])[] = [[true, "UFJJICogSFRUUC8yLjANCg0KU00NCg0KAAAGBAAAAAAAAAQAAP//"], [false, "AAAABAAAAAAAAAAABAEAAAAA"], [true, "AAAABAEAAAAAAAB0AQQAAAABQYoInVwLgXDceCAXgwSTYrH5OhfuFeEhC1pPYxrsLWOwv4ZAjprKyLDIQtaVi1EPIaqbkDSFqSZPr6kLLQNJfqb2av9QhjSFqSZPr3qOmsrItUeQq3RDAVwtLu9fix110GINJj1MTWVkQAJ0ZYZNgzUFsR8AAA0AAQAAAAEAAAAACAoGCAMSAm4y"], [false, "AABHAQQAAAABiF+QHXXQYg0mPUxNZWT/ddh0n0COmsrIsMhC1pWLUQ8hqpuQNIWpJk+vqQstA0l+pvZq/0CKmsrIsWoh5DVTf4Y0hakmT68AAAoAAAAAAAEAAAAABQgBEgF4AAAaAQUAAAABQIiaysiyEjTajwEwQImaysi1JUIHMX8CT0s="], [true, "AAAdAQQAAAADw4MEk2Kx+ToX7hXhIQtaT2Ma7C1jsL+GwsHAv74AAA0AAQAAAAMAAAAACAoGCAQSAm4y"], [false, "AAAEAQQAAAADiMLBwAAACgAAAAAAAwAAAAAFCAESAXgAAAIBBQAAAAO/vg=="], [true, "AAAcAQQAAAAFw4MEkmKx+ToX7hXhIQtaT2MQkIWtP4bCwcC/vgAADQABAAAABQAAAAAICgYIBBICbjI="], [false, "AAAQAQUAAAAFiH8AATl/AIdJzqiBQNJfxA=="]];
+const GRPC_WRITES: readonly (readonly [boolean, string])[] = [
+  [true, 'UFJJICogSFRUUC8yLjANCg0KU00NCg0KAAAGBAAAAAAAAAQAAP//'],
+  [false, 'AAAABAAAAAAAAAAABAEAAAAA'],
+  [
+    true,
+    'AAAABAEAAAAAAAB0AQQAAAABQYoInVwLgXDceCAXgwSTYrH5OhfuFeEhC1pPYxrsLWOwv4ZAjprKyLDIQtaVi1EPIaqbkDSFqSZPr6kLLQNJfqb2av9QhjSFqSZPr3qOmsrItUeQq3RDAVwtLu9fix110GINJj1MTWVkQAJ0ZYZNgzUFsR8AAA0AAQAAAAEAAAAACAoGCAMSAm4y',
+  ],
+  [
+    false,
+    'AABHAQQAAAABiF+QHXXQYg0mPUxNZWT/ddh0n0COmsrIsMhC1pWLUQ8hqpuQNIWpJk+vqQstA0l+pvZq/0CKmsrIsWoh5DVTf4Y0hakmT68AAAoAAAAAAAEAAAAABQgBEgF4AAAaAQUAAAABQIiaysiyEjTajwEwQImaysi1JUIHMX8CT0s=',
+  ],
+  [true, 'AAAdAQQAAAADw4MEk2Kx+ToX7hXhIQtaT2Ma7C1jsL+GwsHAv74AAA0AAQAAAAMAAAAACAoGCAQSAm4y'],
+  [false, 'AAAEAQQAAAADiMLBwAAACgAAAAAAAwAAAAAFCAESAXgAAAIBBQAAAAO/vg=='],
+  [true, 'AAAcAQQAAAAFw4MEkmKx+ToX7hXhIQtaT2MQkIWtP4bCwcC/vgAADQABAAAABQAAAAAICgYIBBICbjI='],
+  [false, 'AAAQAQUAAAAFiH8AATl/AIdJzqiBQNJfxA=='],
+];
 
 const sample = (name: keyof typeof SAMPLES): Buffer => Buffer.from(SAMPLES[name], 'base64');
 const join = (...parts: (Buffer | string | number[])[]): Buffer =>
@@ -80,16 +101,18 @@ test("reads Go's datagrams and segments, and leaves a resent one to the layer", 
 
 test('names gRPC calls and their replies, from headers that refer to earlier ones', () => {
   const sent = converse(GRPC_WRITES);
-  expect(readableTextsOf(sent.flatMap((envelope) => [envelope, envelope])).filter(Boolean)).toEqual([
-    'HTTP/2 settings',
-    'HTTP/2 settings',
-    'Acceptor/Prepare {1: {1: 3, 2: "n2"}}',
-    'Acceptor/Prepare reply {1: 1, 2: "x"}',
-    'Acceptor/Prepare {1: {1: 4, 2: "n2"}}',
-    'Acceptor/Prepare reply {1: 1, 2: "x"}',
-    'Acceptor/Accept {1: {1: 4, 2: "n2"}}',
-    'Acceptor/Accept reply error 9 "too late"',
-  ]);
+  expect(readableTextsOf(sent.flatMap((envelope) => [envelope, envelope])).filter(Boolean)).toEqual(
+    [
+      'HTTP/2 settings',
+      'HTTP/2 settings',
+      'Acceptor/Prepare {1: {1: 3, 2: "n2"}}',
+      'Acceptor/Prepare reply {1: 1, 2: "x"}',
+      'Acceptor/Prepare {1: {1: 4, 2: "n2"}}',
+      'Acceptor/Prepare reply {1: 1, 2: "x"}',
+      'Acceptor/Accept {1: {1: 4, 2: "n2"}}',
+      'Acceptor/Accept reply error 9 "too late"',
+    ],
+  );
 });
 
 test.each([
@@ -110,14 +133,15 @@ test.each([
   expect(show(bytes)).toBeUndefined();
 });
 
-test('takes almost no random bytes for a message', () => {
-  const samples = fc.sample(fc.uint8Array({ minLength: 8, maxLength: 40 }), 1000);
+test('takes almost no random bytes for a message', async () => {
+  const bytesOfAnyValue = fc.noBias(fc.uint8Array({ minLength: 8, maxLength: 40 }));
+  const samples = await fc.sample(bytesOfAnyValue, { numRuns: 1000, seed: 1 });
   expect(samples.filter((bytes) => show(Buffer.from(bytes))).length).toBeLessThan(5);
 });
 
-test('gives damaged bytes one short line or none', () => {
+test('gives damaged bytes one short line or none', async () => {
   const edit = fc.tuple(fc.nat(), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {
       const damage = (data: string): Buffer => {
         const bytes = Buffer.from(data, 'base64');
@@ -125,7 +149,8 @@ test('gives damaged bytes one short line or none', () => {
         return bytes;
       };
       const writes = GRPC_WRITES.map(
-        ([dials, data], index) => [dials, index < 2 ? data : damage(data).toString('base64')] as const,
+        ([dials, data], index) =>
+          [dials, index < 2 ? data : damage(data).toString('base64')] as const,
       );
       const texts = Object.values(SAMPLES).map((data) => show(damage(data)));
       for (const text of [...texts, ...readableTextsOf(converse(writes))])

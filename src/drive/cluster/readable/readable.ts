@@ -10,7 +10,11 @@ import { attempt, MAX_TEXT_LENGTH } from './values.js';
 interface Transfer {
   /** Only what is sent for the first time. */
   readonly bytes: Buffer;
-  readonly tcp?: { readonly connection: string; readonly stream: string; readonly isFromDialer: boolean };
+  readonly tcp?: {
+    readonly connection: string;
+    readonly stream: string;
+    readonly isFromDialer: boolean;
+  };
 }
 
 const bytesOf = (writes: readonly unknown[]): Buffer =>
