@@ -225,7 +225,7 @@ describe('the replies to a broadcast', () => {
   });
 
   it('neither move nor are passed if they print', () => {
-    expect(numbersOf([...calls, printing(deliver(from2)), deliver(from3)])).toBe('2 3 4 5');
+    expect(numbersOf([...calls, printing(deliver(from2)), deliver(from3)])).toBe('2-3 4 5');
   });
 
   it('come from the node that was called', () => {

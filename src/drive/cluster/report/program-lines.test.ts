@@ -67,7 +67,7 @@ test('files and printed lines get their lines, and survive in a saved schedule',
     actions: [{ do: 'propose', node: 'n1', value: 'x' }],
     steps,
   };
-  expect(readRecordedSchedule(serializeSchedule(schedule)).steps).toEqual([
+  expect(readRecordedSchedule(serializeSchedule(schedule))).toHaveProperty('steps', [
     {
       node: 'n1',
       printed: ['chosen x (a:5)', 'from a library'],
