@@ -16,6 +16,7 @@ import { watchCommand } from './watchdog.js';
 export class Cluster implements Layer {
   private readonly runners = new Map<string, Runner>();
   private running: Runner | undefined;
+  private explains = false;
 
   constructor(
     private readonly adapter: string,
@@ -28,7 +29,7 @@ export class Cluster implements Layer {
     // Each run has new data folders.
     const isRestart = earlier?.start.machine.dir === host.dir;
     const runner = new Runner(
-      new Start(host, isRestart ? earlier.start.machine : new Machine(host.dir)),
+      new Start(host, isRestart ? earlier.start.machine : new Machine(host.dir), this.explains),
     );
     this.runners.set(host.id, runner);
     this.running = runner;
@@ -40,12 +41,13 @@ export class Cluster implements Layer {
     };
   };
 
-  begin(input: Command & { faults?: StepFaults; does?: string }): boolean {
+  begin(input: Command & { faults?: StepFaults; does?: string; explain?: boolean }): boolean {
     const { command, id, node, faults, does } = input;
     if (command === 'operate' || (does === 'compare-and-set' && !this.declared.compareAndSet))
       return false;
     if (command === 'crash') this.runners.get(node)?.crash();
     if (command === 'crash' || command === 'state') return true;
+    if (command === 'init') this.explains = input.explain === true;
     watchCommand(id);
     this.running = command === 'init' ? undefined : this.runners.get(node);
     this.running?.enter(new Step(faults));

@@ -7,8 +7,21 @@ import { inspect } from 'node:util';
 import { real } from './real.js';
 
 const MAX_FRAMES = 20;
+const MAX_STACK_LINES = 8;
+
+/** A framework puts many frames between two of the program. */
+const MAX_EXPLAINED_FRAMES = 200;
 const MAX_CAUSES = 5;
 const FRAME = /^\s+at (.*?)\(?(?:file:\/\/)?(?<![^ (/])(\/.*):(\d+):(\d+)\)?$/;
+
+/** Lines such as `node.ts:41`, innermost first. */
+export type Stack = readonly string[];
+
+let adapterFile = '';
+
+export function noteAdapterFile(path: string): void {
+  adapterFile = real.fs.realpathSync(path);
+}
 
 /** Each file of the program, with a function that finds its source map. */
 const programFiles = new Map<string, () => SourceMap | undefined>();
@@ -43,11 +56,11 @@ function findSource(path: string, line: number, column: number): [path: string, 
 }
 
 /** Unlike `util.getCallSites`, this works out a frame's position only on request. */
-function listCallSites(): NodeJS.CallSite[] {
+function listCallSites(count: number): NodeJS.CallSite[] {
   const { stackTraceLimit } = Error;
   const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
   const holder: { stack?: NodeJS.CallSite[] } = {};
-  Error.stackTraceLimit = MAX_FRAMES;
+  Error.stackTraceLimit = count;
   Error.prepareStackTrace = (_, sites) => sites;
   Error.captureStackTrace(holder, listCallSites);
   const { stack = [] } = holder;
@@ -57,16 +70,27 @@ function listCallSites(): NodeJS.CallSite[] {
 
 const isOwnFile = (path: string): boolean => programFiles.has(path) && !isInPackage(path);
 
-/** Returns the innermost line outside all packages, as in `node.ts:41`, or else an empty string. */
-export function findOwnLine(): string {
-  const site = listCallSites().find((each) => isOwnFile(each.getFileName() ?? ''));
-  if (site === undefined) return '';
+function lineOf(site: NodeJS.CallSite): string {
   const [path, line] = findSource(
     site.getFileName()!,
     site.getLineNumber()!,
     site.getColumnNumber()!,
   );
   return `${basename(path)}:${line}`;
+}
+
+/** Returns the innermost line outside all packages, as in `node.ts:41`, or else an empty string. */
+export function findOwnLine(): string {
+  const site = listCallSites(MAX_FRAMES).find((each) => isOwnFile(each.getFileName() ?? ''));
+  return site === undefined ? '' : lineOf(site);
+}
+
+/** Returns the innermost such lines outside the adapter, if there are any. */
+export function listProgramLines(): Stack | undefined {
+  const sites = listCallSites(MAX_EXPLAINED_FRAMES).filter(
+    (site) => isOwnFile(site.getFileName() ?? '') && site.getFileName() !== adapterFile,
+  );
+  return sites.length === 0 ? undefined : sites.slice(0, MAX_STACK_LINES).map(lineOf);
 }
 
 /** Keeps only the frames of the program and its packages. */

@@ -6,7 +6,8 @@ import { createInterface } from 'node:readline';
 import type { Program } from '../../../src/program.js';
 import { type Options, serve } from '../../starters/cluster/javascript/paxos-cluster/host.mjs';
 import { Cluster } from './cluster.js';
-import { formatError } from './frames.js';
+import { formatError, noteAdapterFile } from './frames.js';
+import { followRequests } from './lines.js';
 import { replaceDatagrams } from './network/datagrams.js';
 import { replaceDns } from './network/dns.js';
 import { dropDates } from './network/http.js';
@@ -50,6 +51,7 @@ async function replaceLibrary(): Promise<void> {
     replaceDns();
     dropDates();
     adaptHttp2();
+    followRequests();
     replaceBackgroundWork();
     noteCommonGlobals();
   } catch (error) {
@@ -105,6 +107,7 @@ function optionsOf(program: Program): Options {
 }
 
 real.process.chdir(project);
+noteAdapterFile(adapter);
 startWatchdog();
 await replaceLibrary();
 const declared = await readDeclarations();

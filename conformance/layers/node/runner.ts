@@ -169,7 +169,8 @@ export class Runner {
     if (room < 0)
       limit('more than about 700 kB of messages in one step. Configure the program to send less');
     const files = journal().take(room);
-    const { error, uncaught, met } = this.start.step;
+    const { error, uncaught, met, lines } = this.start.step;
+    const showsLines = lines.length > 0 && Buffer.byteLength(JSON.stringify([files, lines])) <= room;
     leaveGlobals();
     setRunning(undefined);
     writeLog();
@@ -180,6 +181,7 @@ export class Runner {
       ...(uncaught !== undefined && { uncaught }),
       ...(files.length > 0 && { files }),
       ...(Object.keys(met).length > 0 && { met }),
+      ...(showsLines && { lines }),
       ...(isUnready && { unready: describeLimit(NO_HANDLER) }),
     };
   }

@@ -6,6 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MetFaults, StepFaults } from '../../../src/trace/wire/wire.js';
 import type { Host } from '../../starters/cluster/javascript/paxos-cluster/host.mjs';
+import type { Stack } from './frames.js';
 import type { Label } from './network/labels.js';
 import { real } from './real.js';
 
@@ -29,6 +30,7 @@ export class Machine {
 /** What one command asks of a node, and what the answer says beyond the host's own fields. */
 export class Step {
   readonly met: MetFaults = {};
+  readonly lines: (({ out: number } | { printed: string }) & { stack: Stack })[] = [];
   messageCount = 0;
   eventCount = 0;
   /** About as many characters as the messages have in JSON. */
@@ -65,13 +67,16 @@ export class Start {
   constructor(
     readonly host: LayerHost,
     readonly machine: Machine,
+    /** True if its answers name the program's lines. */
+    readonly explains = false,
   ) {
     this.index = host.nodes.indexOf(host.id);
     this.number = machine.startCount++;
   }
 
   /** `dataLength` counts the characters of Base64 in `wire`. */
-  send(to: string, { type, text }: Label, wire: object, dataLength = 0): void {
+  send(to: string, { type, text }: Label, wire: object, dataLength = 0, stack?: Stack): void {
+    if (stack !== undefined) this.step.lines.push({ out: this.step.messageCount, stack });
     this.step.messageCount++;
     this.step.sentLength += ENVELOPE_LENGTH + text.length + dataLength;
     this.host.send(to, { type, text, wire });

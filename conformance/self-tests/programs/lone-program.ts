@@ -25,6 +25,9 @@ export abstract class LoneProgram {
   readonly sent: Message[] = [];
   readonly events: unknown[] = [];
   readonly uncaught: UncaughtErrors = new UncaughtErrors();
+  /** Set it before `start`, and each entry of an answer's `lines` is collected with its text. */
+  explains = false;
+  readonly lines: [text: string, ...stack: string[]][] = [];
   loses: (message: Message) => boolean = () => false;
   protected abstract readonly probe: Probe | Promise<Probe>;
   private runCount = 0;
@@ -67,7 +70,7 @@ export abstract class LoneProgram {
     const dir = this.dataFolder(this.runCount);
     mkdirSync(dir, { recursive: true });
     n1.timers.clear();
-    return this.settle('init', { nodes: ['n1'], dir, seed }, SETTLE_MS, late);
+    return this.settle('init', { nodes: ['n1'], dir, seed, ...(this.explains && { explain: true }) }, SETTLE_MS, late);
   }
 
   /** Delivers the node's messages, and fires the timers of the next `ms`. */
@@ -86,6 +89,8 @@ export abstract class LoneProgram {
       const messages = answer.messages as Message[];
       inFlight.push(...messages.filter((message) => !this.loses(message)));
       this.sent.push(...messages);
+      for (const { out = -1, printed, stack } of answer.lines ?? [])
+        this.lines.push([printed ?? messages[out]!.text, ...stack]);
       this.events.push(...answer.events);
       this.uncaught.note(answer);
     };

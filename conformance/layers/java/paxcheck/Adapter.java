@@ -17,6 +17,11 @@ record Adapter(
     return new Adapter(className, program.options(), isStore, hasCompareAndSet);
   }
 
+  /** True for the adapter's class, and for those inside it. */
+  boolean declares(String name) {
+    return name.equals(className) || name.startsWith(className + "$");
+  }
+
   static Program create(String className, ClassLoader loader) throws ReflectiveOperationException {
     var constructor = loader.loadClass(className).getDeclaredConstructor();
     constructor.setAccessible(true);

@@ -31,20 +31,38 @@ final class CallStack {
   /** {@link #traceOf}, its call of getStackTrace, and the hook that calls it. */
   private static final int FRAMES_OF_HOOK = 3;
 
+  private static final int MAX_LINES = 8;
+
   private CallStack() {}
 
   /** Returns the innermost line outside the JDK and all jars, as in Node.java:41, or else "". */
   static String findOwnLine() {
     return WALKER
         .walk(frames -> frames.filter(CallStack::isOwn).findFirst())
-        .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+        .map(CallStack::lineOf)
         .orElse("");
+  }
+
+  /** Returns the innermost such lines outside the adapter. */
+  static List<String> listProgramLines() {
+    Adapter adapter = Runner.current.adapter;
+    return WALKER.walk(
+        frames ->
+            frames
+                .filter(frame -> isOwn(frame) && !adapter.declares(frame.getClassName()))
+                .limit(MAX_LINES)
+                .map(CallStack::lineOf)
+                .toList());
+  }
+
+  private static String lineOf(StackFrame frame) {
+    return frame.getFileName() + ":" + frame.getLineNumber();
   }
 
   private static boolean isOwn(StackFrame frame) {
     Class<?> type = frame.getDeclaringClass();
     return Loader.owns(type)
-        && !Loader.isFromJar(type)
+        && !Loader.isFromJar(type.getName())
         && frame.getFileName() != null
         && frame.getLineNumber() > 0;
   }

@@ -27,6 +27,7 @@ final class Connection extends Stream {
   private final Map<Long, List<String>> early = new HashMap<>();
   private final Labeller labeller = new Labeller();
   private String unsentEnding = OPEN;
+  private List<String> unsentStack = List.of();
   private long acknowledgedCount;
   private long receivedCount;
   private long reportedCount;
@@ -63,6 +64,9 @@ final class Connection extends Stream {
     }
     if (data.length > 0) {
       unsent.add(data);
+      if (unsentStack.isEmpty() && !Arrays.equals(data, ObjectStreams.HEADER)) {
+        unsentStack = runner.host.lines.findStack();
+      }
     }
     unsentEnding = ending.isEmpty() ? unsentEnding : ending;
     runner.tcp.toFlush.add(this);
@@ -86,7 +90,9 @@ final class Connection extends Stream {
     Label shown = label == null ? control(unsentEnding.isEmpty() ? "open" : "close") : label;
     runner.fileLog.putNextMessageBefore(earlierFileOperations);
     send("data", shown, List.of(unacknowledged.getLast()));
+    runner.host.explainLatest(unsentStack);
     unsent.clear();
+    unsentStack = List.of();
     unsentEnding = OPEN;
   }
 

@@ -61,6 +61,8 @@ final class Console {
 
   private void add(String line) {
     LOG.println(line);
+    Lines explained = Runner.current.host.lines;
+    explained.add("printed", line, explained.findStack());
     lastLine = line;
     lines.add(line);
     if (lines.size() > MAX_UNREAD_LINES) {

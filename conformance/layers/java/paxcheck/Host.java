@@ -17,6 +17,7 @@ final class Host {
   final int incarnation;
   final long seed;
   final boolean hasBoundedDrift;
+  final Lines lines;
   boolean hasSent;
 
   private final Map<String, Timer> timers = new HashMap<>();
@@ -31,6 +32,7 @@ final class Host {
     nodes = List.copyOf(Json.<List<String>>get(init, "nodes"));
     incarnation = machine.starts.size();
     seed = (Json.number(init, "seed") << 32) + Objects.hash(id, incarnation);
+    lines = new Lines(Boolean.TRUE.equals(init.get("explain")));
     hasBoundedDrift = init.containsKey("now");
     if (hasBoundedDrift) {
       machine.nowMs = Json.number(init, "now");
@@ -50,6 +52,11 @@ final class Host {
     Object message = Json.object("type", label.kind(), "text", label.text(), "wire", wire);
     out.add(new Json.Text(Json.write(Json.object("to", to, "message", message))));
     sentBytes += out.getLast().json().length();
+  }
+
+  /** Names the lines of the program that have sent the latest message. */
+  void explainLatest(List<String> stack) {
+    lines.add("out", out.size() - 1, stack);
   }
 
   void report(Map<String, Object> event) {

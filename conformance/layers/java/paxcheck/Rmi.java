@@ -221,7 +221,13 @@ final class Rmi {
     for (Method method : object == null ? new Method[0] : object.getClass().getMethods()) {
       if (method.getName().equals(call.name()) && RmiStub.signatureOf(method) == call.variant()) {
         method.setAccessible(true);
-        return method.invoke(object, call.values());
+        try {
+          return method.invoke(object, call.values());
+        } finally {
+          if (runner.host.lines.areWanted) {
+            runner.threads.running.answeredLines = Loader.listFirstLine(method);
+          }
+        }
       }
     }
     throw new NoSuchObjectException("no such object in table");

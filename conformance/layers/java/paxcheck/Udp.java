@@ -22,14 +22,19 @@ final class Udp {
     wire.put("to", Addresses.encode(target));
     Label label = new Labeller().label(data);
     if (Addresses.isGroup(target.getAddress())) {
-      runner.host.nodes.forEach(peer -> runner.host.send(peer, label, wire));
+      runner.host.nodes.forEach(peer -> sendTo(peer, label, wire));
     } else if (runner.addresses.findNode(target) instanceof String peer) {
       if (peer.equals(runner.host.id) && runner.threads.running.isClient) {
         receive(wire);
       } else {
-        runner.host.send(peer, label, wire);
+        sendTo(peer, label, wire);
       }
     }
+  }
+
+  private void sendTo(String peer, Label label, Map<String, Object> wire) {
+    runner.host.send(peer, label, wire);
+    runner.host.explainLatest(runner.host.lines.findStack());
   }
 
   void receive(Map<String, Object> wire) {

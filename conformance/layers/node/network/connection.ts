@@ -1,5 +1,6 @@
 /** One end of a connection between nodes, in the protocol that ../../README.md describes. */
 
+import type { Stack } from '../frames.js';
 import type { Start } from '../start.js';
 import type { Address } from './addresses.js';
 import { type Label, Labeller, labelOfControl } from './labels.js';
@@ -42,6 +43,7 @@ export class Connection extends Stream {
   readonly labeller = new Labeller();
   private readonly unsent: Buffer[] = [];
   private unsentEnding: Ending = '';
+  private unsentStack: Stack | undefined;
   private readonly unacknowledged: { part: Part; label: Label | undefined }[] = [];
   private readonly early = new Map<number, Part>();
   private acknowledgedCount = 0;
@@ -68,12 +70,13 @@ export class Connection extends Stream {
     return this.isPeerGone || (this.isClosed && !this.needsAnswer);
   }
 
-  protected carry(data: Buffer | undefined, ending: Ending): void {
+  protected carry(data: Buffer | undefined, ending: Ending, stack?: Stack): void {
     if (this.isConnecting) {
       this.breakOff(); // It was closed before the peer could know of it.
       return;
     }
     if (data !== undefined) this.unsent.push(data);
+    this.unsentStack ??= stack;
     this.unsentEnding = ending || this.unsentEnding;
     this.all.toFlush.add(this);
   }
@@ -86,7 +89,8 @@ export class Connection extends Stream {
     this.unacknowledged.push({ part, label });
     // A dialer retries until it is acknowledged, which also fetches a lost reply.
     this.needsAnswer ||= this.isDialer || this.receivedCount === this.reportedCount;
-    this.send('data', label ?? this.control(ending === '' ? 'open' : 'close'), [part]);
+    this.send('data', label ?? this.control(ending === '' ? 'open' : 'close'), [part], this.unsentStack);
+    this.unsentStack = undefined;
   }
 
   connect(): void {
@@ -134,7 +138,7 @@ export class Connection extends Stream {
     return labelOfControl(kind, (this.isDialer ? this.remote : this.local)[1]);
   }
 
-  private send(tcp: Segment['tcp'], label: Label, segments: readonly Part[]): void {
+  private send(tcp: Segment['tcp'], label: Label, segments: readonly Part[], stack?: Stack): void {
     this.reportedCount = this.receivedCount;
     const wire: Segment = {
       tcp,
@@ -146,7 +150,7 @@ export class Connection extends Stream {
       first: this.acknowledgedCount + this.unacknowledged.length - segments.length,
       segments,
     };
-    this.all.start.send(this.peer, label, wire, lengthOf(segments));
+    this.all.start.send(this.peer, label, wire, lengthOf(segments), stack);
     this.all.watched.add(this);
   }
 

@@ -3,6 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import dgram from 'node:dgram';
 import dns from 'node:dns';
+import { cause, findStack, isExplaining } from '../lines.js';
 import { clientWork, perStart } from '../start.js';
 import {
   type Address,
@@ -27,6 +28,8 @@ export interface Datagram {
 interface PrivateState {
   handle: { close(): void };
   reuseAddr?: boolean;
+  /** The calls of `send` that wait until the socket is bound. */
+  queue?: (() => void)[];
 }
 
 const boundHandles = perStart(() => new Set<DatagramHandle>());
@@ -91,7 +94,7 @@ class DatagramHandle extends Handle {
     const peers = isGroup(to[0]) ? start.host.nodes : [findNode(to) ?? []].flat();
     for (const peer of start.hasEnded ? [] : peers)
       if (peer === start.host.id && clientWork.getStore() && !isGroup(to[0])) receiveDatagram(wire);
-      else start.send(peer, new Labeller().label(data), wire, wire.udp.length);
+      else start.send(peer, new Labeller().label(data), wire, wire.udp.length, cause.getStore());
     return data.length + 1;
   }
 
@@ -144,6 +147,15 @@ export function replaceDatagrams(): PropertyKey {
       'setMulticastInterface',
     ],
   ]);
+  const send = Reflect.get(dgram.Socket.prototype, 'send') as (...args: unknown[]) => void;
+  dgram.Socket.prototype.send = function (this: object, ...args: unknown[]): void {
+    if (!isExplaining()) return send.apply(this, args);
+    const [state, stack] = [stateOf(this), findStack() ?? cause.getStore()];
+    const waitingCount = state.queue?.length ?? 0;
+    cause.run(stack, () => send.apply(this, args));
+    const waiting = state.queue?.[waitingCount];
+    if (waiting !== undefined) state.queue![waitingCount] = () => cause.run(stack, waiting);
+  };
   const RealSocket = dgram.Socket as unknown as new (...args: unknown[]) => object;
   function Socket(...args: unknown[]): object {
     const socket = new RealSocket(...args);

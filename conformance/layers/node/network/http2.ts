@@ -8,6 +8,7 @@ import type {
   ServerStreamResponseOptions,
 } from 'node:http2';
 import type { Socket } from 'node:net';
+import { noteWrite } from '../lines.js';
 import { Timeout } from '../runtime/timers.js';
 import { Connection } from './connection.js';
 import { statusOf } from './handle.js';
@@ -56,6 +57,7 @@ function notePaths(session: Session): void {
   const request = session.request?.bind(session);
   if (request !== undefined)
     session.request = (headers, options) => {
+      noteWrite(socket);
       paths.push(String(Reflect.get(headers ?? {}, ':path') ?? '/'));
       return request(headers, options);
     };
@@ -101,6 +103,18 @@ function dropDates(session: ServerHttp2Session): void {
   });
 }
 
+/** A stream's frames leave on a later tick. */
+function noteResponses(session: ServerHttp2Session): void {
+  const socket = Reflect.get(session.socket, 'stream') as Socket;
+  session.prependListener('stream', (stream) => {
+    const respond = stream.respond.bind(stream);
+    stream.respond = (headers, options) => {
+      respond(headers, options);
+      noteWrite(socket);
+    };
+  });
+}
+
 function adapt(session: Session): Session {
   replacePing(session);
   failLateWrites(session);
@@ -117,6 +131,7 @@ export function adaptHttp2(): void {
     createServer: (...args: Parameters<typeof createServer>) =>
       createServer(...args)
         .on('session', dropDates)
+        .on('session', noteResponses)
         .on('session', adapt),
   });
 }

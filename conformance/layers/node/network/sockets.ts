@@ -6,7 +6,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import net from 'node:net';
 import { limit } from '../failures.js';
-import { findOwnLine } from '../frames.js';
+import { type Stack, findOwnLine } from '../frames.js';
+import { noteWrite, takeWrite } from '../lines.js';
 import { Timeout } from '../runtime/timers.js';
 import { current, findRunning, perStart } from '../start.js';
 import { type Address, describeAddress, nameOf, sourceOf, takeFreePort } from './addresses.js';
@@ -20,6 +21,7 @@ interface Request {
 
 interface PrivateSocket extends net.Socket {
   _handle: unknown;
+  _httpMessage?: object | null;
   _pendingData: unknown;
   _pendingEncoding: string;
   parser?: { remove?(): void; close?(): void } | null;
@@ -133,11 +135,11 @@ class SocketHandle extends Handle {
     return 0;
   }
 
-  write(data: Buffer): Error | undefined {
+  write(data: Buffer, stack?: Stack): Error | undefined {
     if (this.start.hasEnded) return undefined;
     this.start.activity++;
     this.bytesWritten += data.length;
-    return this.stream?.write(data) === true ? undefined : systemError('EPIPE', 'write');
+    return this.stream?.write(data, stack) === true ? undefined : systemError('EPIPE', 'write');
   }
 
   shutdown(request: Request): number {
@@ -239,6 +241,7 @@ function replaceWrites(): void {
         encoding: BufferEncoding,
         done: Done,
       ) {
+        noteWrite(this, takeWrite(this._httpMessage));
         if (this.connecting || !(this._handle instanceof SocketHandle))
           return original.call(this, isVector, data, encoding, done);
         [this._pendingData, this._pendingEncoding] = [null, ''];
@@ -247,7 +250,7 @@ function replaceWrites(): void {
           typeof chunk === 'string' ? Buffer.from(chunk, own) : chunk,
         );
         idleTimers.get(this)?.refresh();
-        done(this._handle.write(Buffer.concat(buffers)));
+        done(this._handle.write(Buffer.concat(buffers), takeWrite(this)));
         return undefined;
       },
   );

@@ -1,5 +1,6 @@
 /** One end of a TCP connection, as its program sees it. A subclass carries what it writes. */
 
+import type { Stack } from '../frames.js';
 import type { Address } from './addresses.js';
 
 export type Ending = '' | 'shutdown' | 'close' | 'abort';
@@ -19,7 +20,7 @@ export abstract class Stream {
     readonly remote: Address,
   ) {}
 
-  protected abstract carry(data: Buffer | undefined, ending: Ending): void;
+  protected abstract carry(data: Buffer | undefined, ending: Ending, stack?: Stack): void;
 
   get isClosed(): boolean {
     return this.ownEnding === 'close' || this.ownEnding === 'abort';
@@ -34,10 +35,10 @@ export abstract class Stream {
   }
 
   /** Returns false if the pipe is broken. The reset of a peer that has closed fails only the next write. */
-  write(data: Buffer): boolean {
+  write(data: Buffer, stack?: Stack): boolean {
     if (this.isBroken) return false;
     if (this.isPeerGone) this.isBroken = true;
-    else if (data.length > 0) this.carry(data, '');
+    else if (data.length > 0) this.carry(data, '', stack);
     return true;
   }
 

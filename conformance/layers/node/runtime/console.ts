@@ -3,6 +3,8 @@
 import { Console } from 'node:console';
 import { PassThrough, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import type { Stack } from '../frames.js';
+import { findStack } from '../lines.js';
 import { real } from '../real.js';
 import { type Start, perStart } from '../start.js';
 
@@ -40,7 +42,7 @@ class Terminal {
     const write = (chunk: Buffer, _: unknown, done: () => void): void => {
       const lines = (unfinished + decoder.write(chunk)).split('\n');
       unfinished = lines.pop()!;
-      if (!this.start.hasEnded) for (const line of lines) this.add(line);
+      if (!this.start.hasEnded) for (const line of lines) this.add(line, findStack());
       done();
     };
     this.start.atEnd.push((isCrash) => {
@@ -49,7 +51,8 @@ class Terminal {
     return Object.assign(new Writable({ write }), { fd });
   }
 
-  private add(line: string): void {
+  private add(line: string, stack?: Stack): void {
+    if (stack !== undefined) this.start.step.lines.push({ printed: line, stack });
     log.push(`${line}\n`);
     this.lastLine = line;
     if (this.lines.push(line) > MAX_UNREAD_LINES) this.lines.shift();

@@ -1,0 +1,43 @@
+package paxcheck;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The program's lines that have sent and printed in this step, if `init` asks to explain. */
+final class Lines {
+  final boolean areWanted;
+
+  private final List<Map<String, Object>> entries = new ArrayList<>();
+
+  Lines(boolean areWanted) {
+    this.areWanted = areWanted;
+  }
+
+  /** Returns the running thread's lines, innermost first. */
+  List<String> findStack() {
+    if (!areWanted) {
+      return List.of();
+    }
+    List<String> stack = CallStack.listProgramLines();
+    Threads.Fiber running = Runner.current.threads.running;
+    return stack.isEmpty() && running != null ? running.answeredLines : stack;
+  }
+
+  /** `field` is "out" or "printed". */
+  void add(String field, Object value, List<String> stack) {
+    if (!stack.isEmpty()) {
+      entries.add(Json.object(field, value, "stack", stack));
+    }
+  }
+
+  /** Ends the step. Returns null if it has no lines, or if they do not fit. */
+  Json.Text take(int maxBytes) {
+    if (entries.isEmpty()) {
+      return null;
+    }
+    String list = Json.write(entries);
+    entries.clear();
+    return list.length() > maxBytes ? null : new Json.Text(list);
+  }
+}
