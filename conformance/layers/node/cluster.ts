@@ -20,7 +20,7 @@ export class Cluster implements Layer {
 
   constructor(
     private readonly adapter: string,
-    private readonly declared: Program,
+    private readonly declared: Partial<Program>,
   ) {}
 
   readonly createNode = (host: Host): Node => {

@@ -1,6 +1,6 @@
 /** Tells a program's own errors from mistakes of the adapter, and from limits of the layer. */
 
-import { formatError, formatFrames, listCauses } from './frames.js';
+import { findOrigin, formatError, formatFrames, listCauses } from './frames.js';
 import { current } from './start.js';
 
 /** The errors that a mistake in the code causes, and that no lost call explains. */
@@ -41,6 +41,10 @@ export function reportUncaught(text: string): void {
   start.step.uncaught ??= text;
   start.hasHadUncaught = true;
 }
+
+/** The adapter may miss what a dead program never set. */
+export const isAdapterError = (error: unknown): boolean =>
+  findOrigin(error) === 'adapter' && !current().hasHadUncaught;
 
 export function reportAdapterError(error: unknown): void {
   noteRefusal(error);

@@ -14,6 +14,9 @@ const MAX_EXPLAINED_FRAMES = 200;
 const MAX_CAUSES = 5;
 const FRAME = /^\s+at (.*?)\(?(?:file:\/\/)?(?<![^ (/])(\/.*):(\d+):(\d+)\)?$/;
 
+/** Node puts the place of a syntax error before its message. */
+const SYNTAX_PLACE = /^(\/.*):(\d+)(?:\n|$)/;
+
 /** Lines such as `node.ts:41`, innermost first. */
 export type Stack = readonly string[];
 
@@ -112,10 +115,24 @@ export function listCauses(error: unknown): unknown[] {
   return causes;
 }
 
-/** Node puts the place of a syntax error before its message. */
+/**
+ * The innermost frame outside Node itself decides. A package that the adapter calls may be the
+ * program or a tool of the adapter. An assertion is about the program.
+ */
+export function findOrigin(error: unknown): 'adapter' | 'program' | undefined {
+  if (error instanceof Error && error.name === 'AssertionError') return 'program';
+  const files = listCauses(error)
+    .reverse()
+    .flatMap((cause) => (cause instanceof Error ? (cause.stack ?? '').split('\n') : []))
+    .map((text) => FRAME.exec(text)?.[2] ?? SYNTAX_PLACE.exec(text)?.[1] ?? '')
+    .filter((path) => programFiles.has(path));
+  if (files[0] === adapterFile) return 'adapter';
+  return (files.find(isOwnFile) ?? adapterFile) === adapterFile ? undefined : 'program';
+}
+
 function formatOne(error: unknown): string {
   if (!(error instanceof Error)) return inspect(error);
-  const [, file, line] = /^(\/.*):(\d+)\n/.exec(error.stack ?? '') ?? [];
+  const [, file, line] = SYNTAX_PLACE.exec(error.stack ?? '') ?? [];
   const place = file === undefined ? '' : `\n  at ${relative(real.process.cwd(), file)}:${line}`;
   return `${error.name}: ${error.message}${place}${formatFrames(error.stack)}`;
 }

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import type { Program } from '../../../src/program.js';
 import { type Options, serve } from '../../starters/cluster/javascript/paxos-cluster/host.mjs';
 import { Cluster } from './cluster.js';
-import { formatError, noteAdapterFile } from './frames.js';
+import { findOrigin, formatError, noteAdapterFile } from './frames.js';
 import { followRequests } from './lines.js';
 import { replaceDatagrams } from './network/datagrams.js';
 import { replaceDns } from './network/dns.js';
@@ -67,7 +67,7 @@ async function replaceLibrary(): Promise<void> {
 }
 
 /** Loads the adapter in a node of its own, whose messages and timers lead nowhere. */
-async function readDeclarations(): Promise<Program> {
+async function readDeclarations(): Promise<Partial<Program>> {
   const dir = real.fs.mkdtempSync(join(scratch, 'node-'));
   const ignore = (): void => undefined;
   const host: LayerHost = {
@@ -76,16 +76,22 @@ async function readDeclarations(): Promise<Program> {
   };
   const [runner, step] = [new Runner(new Start(host, new Machine(dir))), new Step()];
   runner.enter(step);
-  runner.loadAdapter(adapter).catch(onUncaught);
+  const origins: unknown[] = [];
+  runner.loadAdapter(adapter).catch((error: unknown) => {
+    origins.push(findOrigin(error));
+    onUncaught(error);
+  });
   await runner.settle();
   runner.leave();
   runner.crash();
   if (step.error !== undefined) return refuse(step.error);
+  // A module that the adapter imports fails again at the first start, which blames the program.
+  if (origins.includes('program')) return {};
   if (step.uncaught !== undefined) return refuse({ message: step.uncaught });
   return runner.program ?? refuse({ message: 'no call of serveProgram before its first wait.' });
 }
 
-function optionsOf(program: Program): Options {
+function optionsOf(program: Partial<Program>): Options {
   const fields = Object.entries(program).filter(([, value]) => typeof value !== 'function');
   const { name = 'paxos', caps = {}, ...options } = Object.fromEntries(fields) as Partial<Options>;
   return {

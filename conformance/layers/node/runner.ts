@@ -5,9 +5,16 @@ import type { Request } from '../../starters/cluster/javascript/paxos-cluster/ho
 import { createProgramNode } from './client/node.js';
 import { Requests } from './client/requests.js';
 import { Store } from './client/store.js';
-import { describeLimit, isFailedCall, limit, noteRefusal, reportAdapterError } from './failures.js';
+import {
+  describeLimit,
+  isFailedCall,
+  limit,
+  noteRefusal,
+  reportAdapterError,
+  reportUncaught,
+} from './failures.js';
 import { journal } from './files/journal.js';
-import { formatError } from './frames.js';
+import { findOrigin, formatError } from './frames.js';
 import { modules } from './modules/registry.js';
 import { directory } from './network/addresses.js';
 import type { Segment } from './network/connection.js';
@@ -70,7 +77,15 @@ export class Runner {
       throw new TypeError('The adapter must call serveProgram, with `start` and `nodeOf`.');
     if ((program.put === undefined) !== (program.get === undefined))
       throw new TypeError('The adapter of a store needs both `put` and `get`.');
-    directory().nodeOf = (host, port) => program.nodeOf(host, port);
+    directory().nodeOf = (host, port) => {
+      try {
+        return program.nodeOf(host, port);
+      } catch (error) {
+        // The program might catch it, and take it for a lost call.
+        reportAdapterError(error);
+        throw error;
+      }
+    };
     return program;
   }
 
@@ -147,6 +162,7 @@ export class Runner {
         noteRefusal(error);
         if (isFailedCall(error) || this.start.hasEnded)
           notify(`${name} has ended with: ${formatError(error)}`);
+        else if (findOrigin(error) === 'program') reportUncaught(formatError(error));
         else reportAdapterError(error);
       }
       this.busyWatchers.delete(name);
@@ -170,7 +186,8 @@ export class Runner {
       limit('more than about 700 kB of messages in one step. Configure the program to send less');
     const files = journal().take(room);
     const { error, uncaught, met, lines } = this.start.step;
-    const showsLines = lines.length > 0 && Buffer.byteLength(JSON.stringify([files, lines])) <= room;
+    const showsLines =
+      lines.length > 0 && Buffer.byteLength(JSON.stringify([files, lines])) <= room;
     leaveGlobals();
     setRunning(undefined);
     writeLog();

@@ -70,7 +70,12 @@ export abstract class LoneProgram {
     const dir = this.dataFolder(this.runCount);
     mkdirSync(dir, { recursive: true });
     n1.timers.clear();
-    return this.settle('init', { nodes: ['n1'], dir, seed, ...(this.explains && { explain: true }) }, SETTLE_MS, late);
+    return this.settle(
+      'init',
+      { nodes: ['n1'], dir, seed, ...(this.explains && { explain: true }) },
+      SETTLE_MS,
+      late,
+    );
   }
 
   /** Delivers the node's messages, and fires the timers of the next `ms`. */

@@ -70,13 +70,23 @@ final class Addresses {
     return new InetSocketAddress(isSpecific ? bound : own(), port);
   }
 
+  /** The program might catch the adapter's error, and take it for a lost call. */
+  private int askAdapter(String host, int port) {
+    try {
+      return runner.program.nodeOf(host, port);
+    } catch (RuntimeException error) {
+      runner.failures.blameAdapter(error);
+      throw error;
+    }
+  }
+
   /** Returns null if the adapter says that nobody listens there. */
   String findNode(InetSocketAddress address) {
     List<String> nodes = runner.host.nodes;
     int port = address.getPort();
     String host = nameOf(address.getAddress());
     int owner = runner.ports.findOwner(port);
-    int index = owner >= 0 ? owner : runner.program.nodeOf(host, port);
+    int index = owner >= 0 ? owner : askAdapter(host, port);
     if (index >= 0 && index < nodes.size()) {
       return nodes.get(index);
     }

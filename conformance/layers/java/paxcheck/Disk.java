@@ -119,7 +119,7 @@ final class Disk {
   /** The path may be removed or replaced. */
   void noteChange(String name) {
     if (findOldFile(name) instanceof Path old && readOldFiles.contains(old)) {
-      throw refuse(old, "reads and changes");
+      throw refuse(Set.of(old), "reads and changes");
     }
   }
 
@@ -175,22 +175,25 @@ final class Disk {
   /** Call it when a node shows a decision that nobody has requested. */
   void refuseOldState() {
     if (!readOldFiles.isEmpty()) {
-      throw refuse(
-          readOldFiles.iterator().next(),
-          "reads before it shows a decision that nobody has requested");
+      throw refuse(readOldFiles, "reads before it shows a decision that nobody has requested");
     }
   }
 
-  private static Error refuse(Path old, String deed) {
-    Path shown = old.startsWith(PROJECT) ? PROJECT.relativize(old) : old;
+  /** A number in a name is usually the node's, so the advice covers every number. */
+  private static Error refuse(Set<Path> old, String deed) {
+    List<String> names =
+        old.stream()
+            .map(path -> (path.startsWith(PROJECT) ? PROJECT.relativize(path) : path).toString())
+            .toList();
+    String patterns = String.join("\", \"", names).replaceAll("\\d+", "[0-9]*");
     return Runner.current.failures.limit(
         "the file "
-            + shown
+            + String.join(" or ", names)
             + ", which existed before the test, and which the program "
             + deed
-            + ". If it holds the state of a real run, call `node.hide(\""
-            + shown
-            + "\")` in `start`."
+            + ". If it holds the state of an earlier run, call `node.hide(\""
+            + patterns
+            + "\")` at the top of `start`, with all such files and no others."
             + " To give each node its own copy, call `node.copy`");
   }
 

@@ -25,6 +25,12 @@ import java.util.regex.Pattern;
  * Tells a program's own errors from lost calls, mistakes of the adapter, and limits of the layer.
  */
 final class Failures {
+  private enum Origin {
+    ADAPTER,
+    PROGRAM,
+    UNKNOWN
+  }
+
   private static final int MAX_FRAMES = 20;
 
   /** The names of exceptions that say that bytes make no message. Many are IOExceptions. */
@@ -79,7 +85,12 @@ final class Failures {
     }
     noteLimit(error);
     if (!isFatal() && !isExcused(error)) {
-      reportUncaught(format(error));
+      // The adapter may miss what a dead thread never set.
+      if (findOrigin(error) == Origin.ADAPTER && !hasHadUncaught) {
+        blameAdapter(error);
+      } else {
+        reportUncaught(format(error));
+      }
     }
     System.err.println("A thread has died of " + format(error));
   }
@@ -181,9 +192,39 @@ final class Failures {
 
   /** A watcher must go on. It may miss a connection, or what a dead thread never set. */
   void judgeWatcher(Exception error) {
-    if (!(error instanceof IOException) && !hasHadUncaught && !isFatal()) {
+    if (error instanceof IOException || hasHadUncaught) {
+      return;
+    }
+    if (findOrigin(error) == Origin.PROGRAM) {
+      judge(error);
+    } else {
+      blameAdapter(error);
+    }
+  }
+
+  void blameAdapter(Throwable error) {
+    if (!isFatal()) {
       fatal = Json.object("message", format(error));
     }
+  }
+
+  /**
+   * The innermost frame outside the JDK decides. A jar that the adapter calls may be the program or
+   * a tool of the adapter. An assertion is about the program.
+   */
+  private Origin findOrigin(Throwable error) {
+    List<String> classes =
+        causesOf(error).reversed().stream()
+            .flatMap(cause -> Arrays.stream(cause.getStackTrace()))
+            .filter(Loader::owns)
+            .map(StackTraceElement::getClassName)
+            .toList();
+    List<String> inner =
+        classes.stream().takeWhile(name -> !runner.adapter.declares(name)).toList();
+    if (error instanceof AssertionError || !inner.stream().allMatch(Loader::isFromJar)) {
+      return Origin.PROGRAM;
+    }
+    return inner.isEmpty() && !classes.isEmpty() ? Origin.ADAPTER : Origin.UNKNOWN;
   }
 
   void noteExit(int status) {

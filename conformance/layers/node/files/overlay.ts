@@ -76,7 +76,7 @@ class Overlay {
   /** Returns the real path at which the program may change this one. An old file there is gone. */
   claim(path: string): string {
     if (this.readOldFiles.has(path) && !this.masked.has(path))
-      throw refuse(path, 'reads and changes');
+      throw refuse([path], 'reads and changes');
     const old = this.oldStatusAt(path);
     const folder = old?.isDirectory() === true ? path : dirname(path);
     if (!this.isOwn(folder) && this.oldStatusAt(folder)?.isDirectory() === true)
@@ -122,18 +122,24 @@ class Overlay {
 
   /** Call it when a node shows a decision that nobody has requested. */
   refuseOldState(): void {
-    const [path] = this.readOldFiles;
-    if (path !== undefined)
-      throw refuse(path, 'reads before it shows a decision that nobody has requested');
+    if (this.readOldFiles.size > 0)
+      throw refuse(
+        [...this.readOldFiles],
+        'reads before it shows a decision that nobody has requested',
+      );
   }
 }
 
-function refuse(path: string, deed: string): Error {
-  const shown = path.startsWith(`${real.process.cwd()}/`) ? relative('', path) : path;
+/** A number in a name is usually the node's, so the advice covers every number. */
+function refuse(paths: readonly string[], deed: string): Error {
+  const names = paths.map((path) =>
+    path.startsWith(`${real.process.cwd()}/`) ? relative('', path) : path,
+  );
+  const patterns = names.join("', '").replaceAll(/\d+/g, '[0-9]*');
   return limit(
-    `the file ${shown}, which existed before the test, and which the program ${deed}. If it holds ` +
-      `the state of a real run, call \`node.hide('${shown}')\` in \`start\`. To give each node its own ` +
-      'copy, call `node.copy`',
+    `the file ${names.join(' or ')}, which existed before the test, and which the program ${deed}. ` +
+      `If it holds the state of an earlier run, call \`node.hide('${patterns}')\` at the top of ` +
+      '`start`, with all such files and no others. To give each node its own copy, call `node.copy`',
   );
 }
 

@@ -89,7 +89,12 @@ export class Connection extends Stream {
     this.unacknowledged.push({ part, label });
     // A dialer retries until it is acknowledged, which also fetches a lost reply.
     this.needsAnswer ||= this.isDialer || this.receivedCount === this.reportedCount;
-    this.send('data', label ?? this.control(ending === '' ? 'open' : 'close'), [part], this.unsentStack);
+    this.send(
+      'data',
+      label ?? this.control(ending === '' ? 'open' : 'close'),
+      [part],
+      this.unsentStack,
+    );
     this.unsentStack = undefined;
   }
 

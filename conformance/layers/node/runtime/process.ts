@@ -2,7 +2,15 @@
 
 import { EventEmitter } from 'node:events';
 import { parseEnv } from 'node:util';
-import { isMistake, limit, noteRefusal, refusing, reportUncaught } from '../failures.js';
+import {
+  isAdapterError,
+  isMistake,
+  limit,
+  noteRefusal,
+  refusing,
+  reportAdapterError,
+  reportUncaught,
+} from '../failures.js';
 import { callNow } from '../files/later.js';
 import { formatError, formatFrames } from '../frames.js';
 import { real } from '../real.js';
@@ -119,6 +127,10 @@ export function onUncaught(error: unknown, event = 'uncaughtException'): void {
     judgeRequest(error);
     return;
   }
+  if (isAdapterError(error)) {
+    reportAdapterError(error);
+    return;
+  }
   const own = ownProcess();
   try {
     if (own.emit(event, error) || own.emit('uncaughtException', error, event)) return;
@@ -131,6 +143,7 @@ export function onUncaught(error: unknown, event = 'uncaughtException'): void {
 /** A request may fail, but not by a mistake in the code. */
 export function judgeRequest(error: unknown): void {
   noteRefusal(error);
-  if (isMistake(error)) reportUncaught(formatError(error));
+  if (isMistake(error) && isAdapterError(error)) reportAdapterError(error);
+  else if (isMistake(error)) reportUncaught(formatError(error));
   else if (error !== EXIT) notify(`a request has ended with: ${formatError(error)}`);
 }

@@ -168,7 +168,7 @@ describe.skipIf(!canRunJava)('a Java node', () => {
       /a limit: .*reads and changes.*node.hide\("data\/state"\)/,
     );
     await expect((await cases.start(CHANGES_FAR_STATE)).runMain()).rejects.toThrow(
-      `node.hide("${cases.folder}/outside/state")`,
+      `the file ${cases.folder}/outside/state,`,
     );
   });
 

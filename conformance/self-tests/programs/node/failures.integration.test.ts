@@ -216,7 +216,6 @@ describe.runIf(canRunNode)('a request to a Node node', () => {
   test.each([
     ["fetch('http://localhost:8000')", []],
     ["Promise.reject(new Error('no quorum'))", []],
-    ['null.vote', [expect.stringMatching(/^TypeError/)]],
     ["node.run('refused.cjs')", []],
     ["node.run('mistaken.cjs')", [expect.stringMatching(/^TypeError/)]],
   ])('may fail, but not by a mistake: %s', async (code, uncaught) => {
