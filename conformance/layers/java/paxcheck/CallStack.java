@@ -31,7 +31,8 @@ final class CallStack {
   /** {@link #traceOf}, its call of getStackTrace, and the hook that calls it. */
   private static final int FRAMES_OF_HOOK = 3;
 
-  private static final int MAX_LINES = 8;
+  private static final Set<String> WORKERS =
+      Set.of("java.util.concurrent.ThreadPoolExecutor$Worker", "java.util.TimerThread");
 
   private CallStack() {}
 
@@ -43,16 +44,20 @@ final class CallStack {
         .orElse("");
   }
 
-  /** Returns the innermost such lines outside the adapter. */
+  /** Returns all such lines outside the adapter. */
   static List<String> listProgramLines() {
     Adapter adapter = Runner.current.adapter;
     return WALKER.walk(
         frames ->
             frames
                 .filter(frame -> isOwn(frame) && !adapter.declares(frame.getClassName()))
-                .limit(MAX_LINES)
                 .map(CallStack::lineOf)
                 .toList());
+  }
+
+  /** A worker runs many tasks, so the line that has started it says nothing about this one. */
+  static boolean isInWorker() {
+    return WALKER.walk(frames -> frames.map(StackFrame::getClassName).anyMatch(WORKERS::contains));
   }
 
   private static String lineOf(StackFrame frame) {

@@ -3,9 +3,12 @@ package paxcheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The program's lines that have sent and printed in this step, if `init` asks to explain. */
 final class Lines {
+  private static final int MAX_LINES = 8;
+
   final boolean areWanted;
 
   private final List<Map<String, Object>> entries = new ArrayList<>();
@@ -14,14 +17,21 @@ final class Lines {
     this.areWanted = areWanted;
   }
 
-  /** Returns the running thread's lines, innermost first. */
+  /** Returns the running thread's lines, innermost first, and then those that have started it. */
   List<String> findStack() {
     if (!areWanted) {
       return List.of();
     }
-    List<String> stack = CallStack.listProgramLines();
     Threads.Fiber running = Runner.current.threads.running;
-    return stack.isEmpty() && running != null ? running.answeredLines : stack;
+    if (running == null) {
+      return List.of();
+    }
+    List<String> own = CallStack.listProgramLines();
+    if (own.isEmpty()) {
+      return running.answeredLines;
+    }
+    List<String> earlier = CallStack.isInWorker() ? List.of() : running.startingLines;
+    return Stream.concat(own.stream(), earlier.stream()).limit(MAX_LINES).toList();
   }
 
   /** `field` is "out" or "printed". */

@@ -149,7 +149,10 @@ export function replaceDatagrams(): PropertyKey {
   ]);
   const send = Reflect.get(dgram.Socket.prototype, 'send') as (...args: unknown[]) => void;
   dgram.Socket.prototype.send = function (this: object, ...args: unknown[]): void {
-    if (!isExplaining()) return send.apply(this, args);
+    if (!isExplaining()) {
+      send.apply(this, args);
+      return;
+    }
     const [state, stack] = [stateOf(this), findStack() ?? cause.getStore()];
     const waitingCount = state.queue?.length ?? 0;
     cause.run(stack, () => send.apply(this, args));

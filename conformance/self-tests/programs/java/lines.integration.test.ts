@@ -41,6 +41,18 @@ const PROGRAMS: [string, Case, string[][]][] = [
     ],
   ],
   [
+    "a thread's start, but not a worker's",
+    caseOf([
+      'Runnable task = () -> System.out.println("ran");',
+      'new Thread(task).start();',
+      'Executors.newSingleThreadExecutor().execute(task);',
+    ]),
+    [
+      ['ran', 'Case2.java:3', 'Case2.java:4'],
+      ['ran', 'Case2.java:3'],
+    ],
+  ],
+  [
     'a remote call and its reply',
     caseOf(
       ['((Peer) UnicastRemoteObject.exportObject(new Voter(), 0)).vote(1);'],
@@ -51,8 +63,8 @@ const PROGRAMS: [string, Case, string[][]][] = [
       ],
     ),
     [
-      ['vote', 'Case2.java:3'],
-      ['vote-reply', 'Case2.java:7'],
+      ['vote', 'Case3.java:3'],
+      ['vote-reply', 'Case3.java:7'],
     ],
   ],
 ];
