@@ -53,7 +53,7 @@ export function findRecordingProblem(data: unknown, schedule: Schedule): string 
     timers: optional(listOf(objectOf({ id: text }))),
     cut: optional(objectOf({ synced: listOf(text), lost: listOf(text), unsentMessages: integer })),
     met: optional(listOf(objectOf({ fault: text, text }))),
-    files: optional(listOf(text)),
+    files: optional(text),
     printed: optional(listOf(text)),
   });
   const failure = objectOf({

@@ -191,7 +191,7 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
   it("shows a program's lines, files and decoded messages, as text", async () => {
     const steps = GOSSIP.steps!.map((step) => ({
       ...step,
-      files: [`wrote ${MARKUP}`],
+      files: `wrote ${MARKUP}`,
       ...(step.out && {
         out: step.out.map((sent) => ({ ...sent, at: `${MARKUP}:7`, text: `Tell(${MARKUP})` })),
       }),

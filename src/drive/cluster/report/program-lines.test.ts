@@ -52,13 +52,18 @@ describe("a message's line", () => {
 });
 
 test('files and printed lines get their lines, and survive in a saved schedule', () => {
-  const write = { do: 'write', path: 'new', at: 'a:1', out: 0, events: 0 } as const;
+  const write = { do: 'write', path: 'data/new', at: 'a:1', out: 0, events: 0 } as const;
   const steps = withProgramLines(
     [{ node: 'n1', printed: ['chosen x', 'from a library'] }],
     [
       {
         lines: [{ printed: 'chosen x', stack: ['a:5', 'a:9'] }],
-        files: [write, write, { ...write, do: 'rename', to: 'state', at: 'a:2' }],
+        files: [
+          write,
+          write,
+          { ...write, do: 'rename', to: 'data/state', at: 'a:2' },
+          { ...write, do: 'sync', path: 'data', at: 'a:3' },
+        ],
       },
     ],
   );
@@ -71,7 +76,7 @@ test('files and printed lines get their lines, and survive in a saved schedule',
     {
       node: 'n1',
       printed: ['chosen x (a:5)', 'from a library'],
-      files: ['wrote new (a:1)', 'renamed new to state (a:2)'],
+      files: 'wrote new (a:1), renamed it to state (a:2), synced its folder (a:3)',
     },
   ]);
 });

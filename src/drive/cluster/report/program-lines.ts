@@ -1,5 +1,6 @@
 /** Adds to the steps of a failure where the program has sent, stored and printed. */
 
+import { posix } from 'node:path';
 import { stringifyExactJson } from '../../../base/exact-json.js';
 import { isObject } from '../../../base/objects.js';
 import type { RecordedStep } from '../../../schedule/schedule.js';
@@ -55,7 +56,7 @@ export function withProgramLines(
       ...step,
       ...(out && { out }),
       ...(printed && { printed }),
-      ...(files.length > 0 && { files }),
+      ...(files !== '' && { files }),
     };
   });
 }
@@ -86,11 +87,25 @@ function chooseLines(sends: readonly Send[], depth: number, areAll: boolean): Ma
   return lines;
 }
 
-function describeFiles(operations: readonly FileOperation[]): string[] {
-  const texts = operations.flatMap(({ do: kind, path = 'all files', to, at }) => {
-    const verb = VERBS[kind];
-    const object = (path === '.' || path === '' ? 'its folder' : path) + (to ? ` to ${to}` : '');
-    return verb === undefined ? [] : withLine(`${verb} ${object}`, at);
+/** Names a file only if the operation before was on another. */
+function describeFiles(allOperations: readonly FileOperation[]): string {
+  const operations = allOperations.filter(({ do: kind }) => kind in VERBS);
+  const texts = operations.map(({ do: kind, path, to, at }, index) => {
+    const previous = operations[index - 1];
+    const object = nameFile(path, previous?.to ?? previous?.path, previous?.do === kind);
+    const target = to === undefined ? '' : ` to ${posix.basename(to)}`;
+    return withLine(`${VERBS[kind]} ${object}${target}`, at);
   });
-  return texts.filter((text, index) => text !== texts[index - 1]);
+  return texts.filter((text, index) => text !== texts[index - 1]).join(', ');
+}
+
+function nameFile(
+  path: string | undefined,
+  previousPath: string | undefined,
+  isRepeat: boolean,
+): string {
+  if (path === undefined) return 'all files';
+  if (previousPath === path && !isRepeat) return 'it';
+  const isFolder = previousPath !== undefined && posix.dirname(previousPath) === (path || '.');
+  return isFolder ? 'its folder' : posix.basename(path);
 }
