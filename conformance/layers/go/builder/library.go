@@ -49,6 +49,14 @@ var prologues = []prologue{
 	{"crypto/internal/sysrand", "Read", "if runtime.IsHosted() { for i := range $1 { $1[i] = byte(runtime.SeededNumber()) }; return }"},
 	{"crypto/tls", "(c *Conn) handshakeContext", `net.HostedLimit("uses TLS, which the host does not simulate. Turn it off for the test.")`},
 
+	// These libraries write on the program's behalf, with none of its frames on the stack.
+	{"runtime", "gdestroy", "$1.writesFor = nil"},
+	{"net/rpc", "(s *service) call", "runtime.WriteForHandler($4.method.Func.Pointer())"},
+	{"net/http", "(c *conn) readRequest", "runtime.WriteFor(nil)"},
+	{"net/http", "(f HandlerFunc) ServeHTTP", "runtime.WriteForHandler(reflect.ValueOf(f).Pointer())"},
+	{"net/http", "(w *response) WriteHeader", "if !w.handlerDone.Load() && !w.wroteHeader { runtime.WriteFor(runtime.Trace()) }"},
+	{"net/http", "(pc *persistConn) roundTrip", "$1.stack = runtime.Trace()"},
+
 	{"os", "Exit", "if syscall.IsHosted() { syscall.Hosted.Exit($1) }"},
 	{"os", "(f *File) read", "if f.pfd.Sysfd == 0 && syscall.IsHosted() { return syscall.Hosted.ReadInput($1) }"},
 	{"os", "(f *File) write", "if (f.pfd.Sysfd == 1 || f.pfd.Sysfd == 2) && syscall.IsHosted() { syscall.Hosted.Print($1); return syscall.Write(2, $1) }"},
@@ -150,10 +158,15 @@ var programEdits = []edit{
 	{"runtime/proc.go", "newg = malg(stackMin)", "newg = malg(int32(startingStackSize))"},
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = 16 << 10"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
-	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; $0"},
+	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; writesFor []uintptr; $0"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e, true) }; $0"},
 	// A server recovers from a handler's bug, which would then pass for a lost message.
 	{"net/http/server.go", "err != nil && err != ErrAbortHandler {", "$0 runtime.Hosted.Panic(err, false)"},
+	{"net/http/server.go", "import (", `$0 "reflect"`},
+	{"net/http/transport.go", "import (", `$0 "runtime"`},
+	{"net/http/transport.go", "type transportRequest struct {", "$0 stack []uintptr"},
+	{"net/http/transport.go", "case wr := <-pc.writech:", "$0 runtime.WriteFor(wr.req.stack)"},
+	{"net/rpc/server.go", "import (", `$0 "runtime"`},
 	{"crypto/internal/sysrand/rand.go", "import (", `$0 "runtime"`},
 	{"os/signal/signal.go", "if watchSignalLoop != nil {", "if watchSignalLoop != nil && !isHosted() {"},
 	{"os/signal/signal.go", "\tsignalWaitUntilIdle()", "if !isHosted() { $0 }"},

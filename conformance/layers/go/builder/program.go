@@ -164,8 +164,8 @@ func (b *programBuild) addLayer() error {
 	}
 	b.texts[filepath.Join(library, "runtime", "hosted_roots.go")] = fmt.Sprintf("package runtime\nvar standardRoots = %#v\n", roots)
 	b.texts[filepath.Join(library, "paxcheck", "folders.go")] = fmt.Sprintf(
-		"package paxcheck\nconst libraryFolder, moduleCacheFolder = %q, %q\nvar sourceFolders = %#v\n",
-		library+"/", b.tools.GOMODCACHE+"/", []string{b.folder, b.project})
+		"package paxcheck\nconst libraryFolder, moduleCacheFolder, adapterFile = %q, %q, %q\nvar sourceFolders = %#v\n",
+		library+"/", b.tools.GOMODCACHE+"/", b.adapter, []string{b.folder, b.project})
 	return errors.Join(err,
 		b.add(b.host, filepath.Join(library, "paxcheck", "host.go"), "paxcheck"),
 		b.addTree(filepath.Join(b.layer, "paxcheck"), filepath.Join(library, "paxcheck")),

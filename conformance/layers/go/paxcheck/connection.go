@@ -20,6 +20,8 @@ const (
 type part struct {
 	Data []byte `json:"data,omitempty"`
 	End  ending `json:"end,omitempty"`
+
+	stack []string
 }
 
 type ending string
@@ -99,7 +101,7 @@ func (c *connection) Send(data []byte, _ netip.AddrPort) (int, error) {
 		c.isBroken = true // TCP takes one more write, which the peer answers with a reset.
 	default:
 		for piece := range slices.Chunk(bytes.Clone(data), maxPartBytes) {
-			c.put(part{Data: piece})
+			c.put(part{Data: piece, stack: traceWrite()})
 		}
 	}
 	return len(data), nil

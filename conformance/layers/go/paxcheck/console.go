@@ -15,8 +15,9 @@ type console struct {
 	entered signal
 
 	unfinished, lastLine string
-	lines                []string // those that OnPrint has not seen
-	reader               uint64   // the goroutine that runs OnPrint, or 0
+	lines                []string     // those that OnPrint has not seen
+	reader               uint64       // the goroutine that runs OnPrint, or 0
+	traced               []tracedLine // in this step
 }
 
 // notify adds a line to the node's output, which OnPrint does not see.
@@ -24,15 +25,20 @@ func notify(text string) { _, _ = syscall.Write(syscall.Stderr, []byte("paxcheck
 
 func (c *console) print(text []byte) {
 	freezeIfExited()
-	c.add(runtime.TakePrinted() + string(text))
+	c.add(runtime.TakePrinted(), nil)
+	c.add(string(text), traceProgram())
 }
 
-func (c *console) add(text string) {
+// add takes the stack that has printed the text, if that is known.
+func (c *console) add(text string, stack []string) {
 	if runtime.GoroutineID() == c.reader {
 		return
 	}
 	for c.unfinished += text; strings.Contains(c.unfinished, "\n"); {
 		c.lastLine, c.unfinished, _ = strings.Cut(c.unfinished, "\n")
+		if stack != nil {
+			c.traced = append(c.traced, tracedLine{Printed: new(c.lastLine), Stack: stack})
+		}
 		if process.program.OnPrint != nil {
 			c.lines = append(c.lines, strings.TrimSuffix(c.lastLine, "\r"))
 		}
@@ -42,7 +48,7 @@ func (c *console) add(text string) {
 // passOnLines reports whether it has started OnPrint, which cannot run while a logger holds its lock.
 func (c *console) passOnLines() bool {
 	if printed := runtime.TakePrinted(); !process.hasExited {
-		c.add(printed)
+		c.add(printed, nil)
 	}
 	if len(c.lines) == 0 || c.reader != 0 {
 		return false

@@ -58,7 +58,7 @@ func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) 
 		n.receiveDatagram(peer, sent)
 	} else if peer != Nobody && n.hasRoomFor(data) {
 		kind, text := describe(data, "", gobTypes{})
-		n.send(peer, message{Type: kind, Text: text, Datagram: sent}, process.files.journal.position())
+		n.send(peer, message{Type: kind, Text: text, Datagram: sent}, process.files.journal.position(), traceWrite())
 	}
 	return len(data), nil
 }

@@ -49,7 +49,7 @@ func notePanic(cause any, isFatal bool) {
 
 func exit(status int) {
 	freezeIfExited()
-	process.console.add(runtime.TakePrinted())
+	process.console.add(runtime.TakePrinted(), nil)
 	if status != 0 {
 		printed := cmp.Or(process.console.unfinished, process.console.lastLine)
 		process.uncaught = fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
@@ -65,7 +65,7 @@ func dieOfSignal(name string) {
 
 func endProgram(notice string) {
 	if process.console.unfinished != "" {
-		process.console.add("\n")
+		process.console.add("\n", nil)
 	}
 	notify(notice)
 	process.network.closeAll()

@@ -147,7 +147,7 @@ func (n *network) receiveSegment(from string, received message) {
 	case s.IsUnknown:
 	case c == nil || c.isBroken:
 		unknown := &segment{Connection: s.Connection, IsFromDialer: key.isDialer, IsUnknown: true}
-		n.send(from, message{Type: "tcp-reset", Text: "(connection refused or reset)", Segment: unknown}, process.files.journal.position())
+		n.send(from, message{Type: "tcp-reset", Text: "(connection refused or reset)", Segment: unknown}, process.files.journal.position(), nil)
 	default:
 		c.hear(received)
 	}
@@ -258,8 +258,13 @@ func (c *connection) transmit(first int) {
 	if first < c.sent {
 		text += " (resent)"
 	}
+	var stack []string
+	fresh := s.Parts[min(max(c.sent-first, 0), count):]
+	if index := slices.IndexFunc(fresh, hasData); index >= 0 {
+		stack = fresh[index].stack
+	}
 	c.sent = first + len(s.Parts)
-	process.network.send(c.key.peer, message{Type: kind, Text: text, Segment: s}, c.fileOperations)
+	process.network.send(c.key.peer, message{Type: kind, Text: text, Segment: s}, c.fileOperations, stack)
 }
 
 // chooseRetryDelay returns 0 if this end has no reason to ask. A lost close, or a last reply, is

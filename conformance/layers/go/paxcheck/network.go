@@ -119,9 +119,10 @@ func (n *network) receive(from string, body json.RawMessage) {
 }
 
 // send notes how many of the step's operations on files came before the program wrote the message.
-func (n *network) send(peer string, sent message, fileOperations int) {
+func (n *network) send(peer string, sent message, fileOperations int, stack []string) {
 	n.host.Send(peer, sent)
-	n.host.outbox[len(n.host.outbox)-1].fileOperations = fileOperations
+	last := &n.host.outbox[len(n.host.outbox)-1]
+	last.fileOperations, last.stack = fileOperations, stack
 }
 
 // flush sends one segment for each connection to which this step has written.

@@ -214,6 +214,9 @@ func (p *Process) Decided(value any, slot ...int) {
 }
 
 func (p *Process) beginStep(command *driverCommand) {
+	if command.Explain {
+		runtime.Hosted.IsExplaining = true
+	}
 	p.faults = faultsOf(command)
 	p.pause.stopAt(p.faults.Pause)
 }
@@ -246,7 +249,7 @@ func (p *Process) appendFields(answer []byte) []byte {
 		answer = append(append(answer, `,"uncaught":`...), encodeJSON(p.uncaught)...)
 		p.uncaught = ""
 	}
-	return p.files.journal.appendFiles(p.faults.appendMet(answer), p.host.outbox)
+	return p.appendLines(p.files.journal.appendFiles(p.faults.appendMet(answer), p.host.outbox))
 }
 
 // settle runs the handlers that are due, and whatever they cause. None may see a node in a pause.

@@ -15,6 +15,8 @@ var Hosted struct {
 	Limit func(advice string)
 
 	ReachLock func() // nil, unless a goroutine is to pause in this step
+
+	IsExplaining bool // whether paxcheck wants the program's lines
 }
 
 var hosted struct {
@@ -95,6 +97,28 @@ func GoroutineID() uint64 { return getg().goid }
 func Origin() (parent uint64, creator string) {
 	return getg().parentGoid, funcpkgpath(findfunc(getg().gopc))
 }
+
+// Trace returns the caller's stack, but only if paxcheck wants the program's lines.
+func Trace() []uintptr {
+	if !Hosted.IsExplaining {
+		return nil
+	}
+	counters := make([]uintptr, 100)
+	return counters[:Callers(2, counters)]
+}
+
+// WriteFor says that the library's next writes in this goroutine are on behalf of that stack.
+func WriteFor(stack []uintptr) { getg().writesFor = stack }
+
+// WriteForHandler is like WriteFor, with the first line of the function that begins at entry.
+func WriteForHandler(entry uintptr) {
+	if Hosted.IsExplaining {
+		WriteFor([]uintptr{entry + 1}) // A stack holds the addresses after its calls.
+	}
+}
+
+// WritesFor returns this goroutine's latest argument of WriteFor.
+func WritesFor() []uintptr { return getg().writesFor }
 
 // NextTimer returns the nanoseconds until the bubble's earliest timer, or -1 if it has none.
 func NextTimer() int64 {

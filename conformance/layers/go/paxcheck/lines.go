@@ -1,0 +1,52 @@
+//go:build paxcheck
+
+package paxcheck
+
+import "runtime"
+
+const maxTracedFrames = 8
+
+// A tracedLine is an entry of an answer's lines, as spec/driver-protocol.md defines it.
+type tracedLine struct {
+	Out     *int     `json:"out,omitempty"`
+	Printed *string  `json:"printed,omitempty"`
+	Stack   []string `json:"stack"`
+}
+
+func programLines(counters []uintptr) (stack []string) {
+	for _, counter := range counters {
+		if frame := callerAt(counter); frame.ownLine != "" && !frame.isAdapter && len(stack) < maxTracedFrames {
+			stack = append(stack, frame.ownLine)
+		}
+	}
+	return stack
+}
+
+// traceProgram returns the program's lines that this goroutine is in, if paxcheck wants them.
+func traceProgram() []string { return programLines(runtime.Trace()) }
+
+// traceWrite also knows for which lines a library writes.
+func traceWrite() []string {
+	if stack := traceProgram(); stack != nil {
+		return stack
+	}
+	return programLines(runtime.WritesFor())
+}
+
+// appendLines ends the step. It leaves out what would make the answer too long.
+func (p *Process) appendLines(answer []byte) []byte {
+	var lines []tracedLine
+	for index, message := range p.host.outbox {
+		if message.stack != nil {
+			lines = append(lines, tracedLine{Out: new(index), Stack: message.stack})
+		}
+	}
+	lines, p.console.traced = append(lines, p.console.traced...), nil
+	const field = `,"lines":`
+	for ; len(lines) > 0; lines = lines[:len(lines)/2] {
+		if list := encodeJSON(lines); len(answer)+len(field)+len(list)+len("}\n") < maxAnswerBytes {
+			return append(append(answer, field...), list...)
+		}
+	}
+	return answer
+}
