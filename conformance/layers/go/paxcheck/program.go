@@ -151,6 +151,7 @@ func newProcess(host *Host, program Program) *Process {
 		inherited = Decode[survivingState](host.inherited)
 	}
 	p.network = newNetwork(host, inherited.Accepted)
+	runtime.Hosted.IsExplaining = host.explains
 	runtime.Hosted.Panic, runtime.Hosted.Limit, syscall.Hosted.Exit = notePanic, stopAtLimit, exit
 	syscall.Hosted.Print, syscall.Hosted.ReadInput = p.console.print, p.console.read
 	syscall.Hosted.Name, syscall.Hosted.ProcessID = p.ID, p.idAtStart(host.incarnation)
@@ -214,9 +215,6 @@ func (p *Process) Decided(value any, slot ...int) {
 }
 
 func (p *Process) beginStep(command *driverCommand) {
-	if command.Explain {
-		runtime.Hosted.IsExplaining = true
-	}
 	p.faults = faultsOf(command)
 	p.pause.stopAt(p.faults.Pause)
 }

@@ -68,7 +68,7 @@ class Lines:
         """If a library replies once the program's handler has ended, that end counts."""
         if not self._is_wanted:
             return []
-        frame = sys._getframe()
+        frame = sys._getframe(1)  # its own would form a cycle, and keep sockets open
         if may_be_reply and (owner := _find_owner()) in self._handlers:
             stack, call = self._handlers.pop(owner)
             if call is _find_library_call(frame):

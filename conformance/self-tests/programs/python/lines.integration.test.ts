@@ -1,0 +1,81 @@
+// The lines that Python's layer lists in a failure's final replay.
+
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { formatCommand } from '../../../../src/base/shell.js';
+import { prepareProgram } from '../../../../src/cli/drive/program/program.js';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { writeFiles } from '../lone-program.js';
+import { traceRequest } from '../traced.js';
+import { canRunPrograms, isPythonBefore } from './layer.js';
+
+const ADAPTER = `
+from paxos_program import serve_program
+def start(node):
+    import node as program
+    node.spawn(program.serve, 8000 + node.index)
+    node.on_request = lambda value: program.ask()
+serve_program({}, start, node_of=lambda host, port: port - 8000)
+`;
+
+const UDP = `
+import logging, socket
+def send(data):
+    socket.socket(type=socket.SOCK_DGRAM).sendto(data, ("localhost", 8001))  # helper
+def ask():
+    send(b"prepare")  # caller
+def serve(port):
+    server = socket.socket(type=socket.SOCK_DGRAM)
+    server.bind(("localhost", port))
+    print("got", server.recv(99).decode())  # print
+    logging.warning("late")  # log
+`;
+
+const ASYNCIO = `
+import asyncio
+async def answer(reader, writer):
+    writer.write(await reader.readline())  # reply
+async def listen(port):
+    await (await asyncio.start_server(answer, "localhost", port)).serve_forever()
+async def call():
+    reader, writer = await asyncio.open_connection("localhost", 8001)
+    writer.write(b"pre")  # first write
+    writer.write(b"pare\\n")
+    await reader.readline()
+def serve(port): asyncio.run(listen(port))
+def ask(): asyncio.run(call())
+`;
+
+const XMLRPC = `
+from xmlrpc.client import ServerProxy
+from xmlrpc.server import SimpleXMLRPCRequestHandler, SimpleXMLRPCServer
+class Quiet(SimpleXMLRPCRequestHandler):
+    def log_message(self, *arguments): pass
+def prepare(ballot):
+    if ballot > 1:
+        return True  # promise
+    return False
+def serve(port):
+    server = SimpleXMLRPCServer(("localhost", port), Quiet)
+    server.register_function(prepare)
+    server.serve_forever()  # loop
+def ask():
+    ServerProxy("http://localhost:8001").prepare(2)  # call
+`;
+
+describe.skipIf(!canRunPrograms)("a Python program's lines", () => {
+  test.each([
+    [
+      'datagrams and prints',
+      UDP,
+      ['helper < caller', 'got prepare: print', 'WARNING:root:late: log'],
+    ],
+    ['asyncio', ASYNCIO, ['first write', 'reply']],
+    ["a library's reply", XMLRPC, ['call', isPythonBefore(3, 12) ? 'loop' : 'promise < loop']],
+  ])('are listed for %s', async (_, source, expected) => {
+    const folder = temporaryFolder();
+    writeFiles(folder, { 'adapter.py': ADAPTER, 'node.py': source });
+    const { command } = await prepareProgram(join(folder, 'adapter.py'));
+    expect(await traceRequest(`exec ${formatCommand(command)}`, source, 'x')).toEqual(expected);
+  });
+});
