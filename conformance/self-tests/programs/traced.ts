@@ -30,7 +30,7 @@ async function play(command: string, value: string, explain: boolean): Promise<A
         pending.push({ command: 'deliver', node: to, from: next.node, message });
     }
   } finally {
-    for (const probe of probes.values()) await probe.stop();
+    for (const probe of probes.values()) probe.stop();
   }
   return answers;
 }

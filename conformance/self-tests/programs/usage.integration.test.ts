@@ -1,10 +1,11 @@
-// What `paxcheck drive --program` refuses before it starts a node.
+// What `paxcheck drive --program` refuses before it can test a node.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
+import { canRunPrograms } from './python/layer.js';
 
 const FILES = {
   'adapter.py': 'serve_program()',
@@ -46,6 +47,20 @@ describe.skipIf(process.platform === 'win32')('--program', () => {
       message: expect.stringMatching(/Cannot run python3.*Put Python 3\.9 or later on the path/),
     });
   });
+
+  test.for(['on_step = lambda: node.missing', 'on_request = lambda value: {}[value]'])(
+    'blames the adapter for its mistake in %s',
+    (handler, { skip }) => {
+      skip(!canRunPrograms);
+      const cwd = temporaryFolder();
+      const start = `def start(node):\n  node.on_request = print\n  node.${handler}`;
+      const serve = 'serve_program({}, start, node_of=None)';
+      writeFileSync(join(cwd, 'adapter.py'), `from paxos_program import *\n${start}\n${serve}\n`);
+      const { status, stdout, stderr } = runPaxcheck(['drive', '--program=adapter.py'], { cwd });
+      expect([status, stdout]).toEqual([4, '']);
+      expect(stderr).toMatch(/The adapter has failed with \w+Error.*adapter\.py", line 4/s);
+    },
+  );
 
   test('names a Python that refuses to run the layer', () => {
     const python3 = '#!/bin/sh\necho it is version 3.8.10 >&2; exit 1\n';

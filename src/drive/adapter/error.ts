@@ -11,7 +11,8 @@ export type DriverErrorCode =
   | 'ADAPTER_WRONG_ID'
   | 'ADAPTER_FLOOD'
   | 'ADAPTER_INVALID_ANSWER'
-  | 'ADAPTER_ERROR';
+  | 'ADAPTER_ERROR'
+  | 'PROGRAM_UNSUPPORTED';
 
 const HINTS: Readonly<Record<DriverErrorCode, string>> = {
   ADAPTER_NOT_FOUND:
@@ -31,6 +32,7 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
   ADAPTER_ERROR:
     'Fix the error that the adapter reported. If the implementation ' +
     'does not expect this input, answer with "skip".',
+  PROGRAM_UNSUPPORTED: 'Make that change, and run this command again.',
 };
 
 /** The state of the adapter session at the time of an error. */
@@ -45,6 +47,8 @@ export interface DriverErrorContext {
   readonly exitStatus?: string | number | undefined;
   /** True if the node did something that its cluster host cannot simulate. */
   readonly isHostLimit?: boolean | undefined;
+  /** True if a layer has answered, whose `error` is never the program's: that is `uncaught`. */
+  readonly isFromLayer?: boolean | undefined;
   /** True if the node lives on after this error, as does its adapter. */
   readonly isUncaught?: boolean | undefined;
   readonly hidesCommand?: boolean;
@@ -65,6 +69,7 @@ export class DriverError extends Error {
   /** Set if an earlier run has spoiled the adapter's process. */
   declare needsNewProcess?: true;
   isHostLimit?: boolean | undefined;
+  readonly isFromLayer?: boolean | undefined;
   readonly isUncaught?: boolean | undefined;
 
   constructor(
@@ -80,6 +85,7 @@ export class DriverError extends Error {
     this.exitStatus = context.exitStatus;
     this.reported = context.reported;
     this.isHostLimit = context.isHostLimit;
+    this.isFromLayer = context.isFromLayer;
     this.isUncaught = context.isUncaught;
     this.hidesCommand = context.hidesCommand ?? context.isUncaught === true;
   }

@@ -15,7 +15,8 @@ const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire', '
 
 /** Returns true if the node gave up on an input. Any other error is a mistake in the adapter. */
 export const isAssertion = (error: DriverError): boolean =>
-  (error.code === 'ADAPTER_ERROR' || error.code === 'ADAPTER_EXITED') &&
+  ((error.code === 'ADAPTER_ERROR' && error.isFromLayer !== true) ||
+    error.code === 'ADAPTER_EXITED') &&
   error.isHostLimit !== true &&
   NODE_INPUTS.includes(failedCommandOf(error).command);
 

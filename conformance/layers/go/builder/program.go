@@ -32,6 +32,12 @@ import (
 
 const oldestVersion = "go1.26"
 
+const cgoAdvice = `Use a package in pure Go for the test. For go-sqlite3, import modernc.org/sqlite instead, ` +
+	`open the driver "sqlite", and run go mod tidy.`
+
+// notAdapters begins the output if the adapter is not at fault, as src/cli/drive/program/go.ts knows.
+const notAdapters = "program: "
+
 func init() { verbs["program"] = runProgram }
 
 // programBuild collects the overlay for one program. Its paths are absolute, and have no links.
@@ -81,6 +87,9 @@ func (b *programBuild) build() (err error) {
 		return err
 	}
 	if err := b.addAdapter(program.Name); err != nil {
+		return err
+	}
+	if err := b.refuseSeveralMains(program.GoFiles); err != nil {
 		return err
 	}
 	b.replaceEmptyLoops(program.GoFiles)
@@ -164,8 +173,8 @@ func (b *programBuild) addLayer() error {
 	}
 	b.texts[filepath.Join(library, "runtime", "hosted_roots.go")] = fmt.Sprintf("package runtime\nvar standardRoots = %#v\n", roots)
 	b.texts[filepath.Join(library, "paxcheck", "folders.go")] = fmt.Sprintf(
-		"package paxcheck\nconst libraryFolder, moduleCacheFolder, adapterFile = %q, %q, %q\nvar sourceFolders = %#v\n",
-		library+"/", b.tools.GOMODCACHE+"/", b.adapter, []string{b.folder, b.project})
+		"package paxcheck\nconst libraryFolder, moduleCacheFolder, adapterFile, cgoAdvice = %q, %q, %q, %q\nvar sourceFolders = %#v\n",
+		library+"/", b.tools.GOMODCACHE+"/", b.adapter, cgoAdvice, []string{b.folder, b.project})
 	return errors.Join(err,
 		b.add(b.host, filepath.Join(library, "paxcheck", "host.go"), "paxcheck"),
 		b.addTree(filepath.Join(b.layer, "paxcheck"), filepath.Join(library, "paxcheck")),
@@ -206,9 +215,9 @@ func (b *programBuild) describePackage() (program goPackage, err error) {
 		if len(program.CgoFiles) > 0 && !program.Standard {
 			advice := fmt.Sprintf("%s uses cgo, and the host cannot control C code", program.ImportPath)
 			if program.Module == nil || program.Module.Main {
-				return program, errors.New(advice + ". Replace that part with Go for the test.")
+				return program, errors.New(notAdapters + advice + ". Replace that part with Go for the test.")
 			}
-			fmt.Printf("%s, so it is built without.\n", advice)
+			fmt.Printf("%s, so it is built without. If it then fails: %s\n", advice, cgoAdvice)
 		}
 	}
 	if program.Name == "" && program.Error != nil {
@@ -252,6 +261,20 @@ func (b *programBuild) addAdapter(packageName string) error {
 	b.texts[target] = fmt.Sprintf("//go:build go1.25\n\n//line %s:1\n%s", adapter, b.texts[target])
 	b.texts[filepath.Join(b.folder, "paxcheck_entry.go")] = fmt.Sprintf(adapterEntry, packageName)
 	return nil
+}
+
+// refuseSeveralMains explains a folder whose programs are each started with "go run FILE".
+func (b *programBuild) refuseSeveralMains(names []string) error {
+	mains := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(b.folder, name), nil, 0)
+		return err != nil || file.Scope.Lookup("main") == nil
+	})
+	if len(mains) < 2 {
+		return nil
+	}
+	return fmt.Errorf("%sIts folder holds several programs, with a function main in each of %s.\n"+
+		"Begin each file that a node does not need with the line \"//go:build ignore\". \"go run FILE\" still runs such a file.",
+		notAdapters, strings.Join(mains, ", "))
 }
 
 // replaceEmptyLoops turns `for {}`, which keeps many a main from returning, into `select {}`.

@@ -41,9 +41,32 @@ func notePanic(cause any, isFatal bool) {
 	if !isFatal && networkError.MatchString(fmt.Sprint(cause)) {
 		return
 	}
-	process.uncaught = fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack())))
+	stopIfCgoIsMissing(fmt.Sprint(cause))
+	message := fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack())))
+	if host := process.host; isInAdapter() {
+		host.output(func() { host.failure = cmp.Or(host.failure, message) })
+		freeze()
+	}
+	process.uncaught = message
 	if isFatal {
 		endProgram(fmt.Sprintf("the program has died of a panic: %v", cause))
+	}
+}
+
+// isInAdapter reports whether the innermost of the user's frames is the adapter's.
+func isInAdapter() bool {
+	for frame := range callers {
+		if frame.ownLine != "" {
+			return frame.isAdapter
+		}
+	}
+	return false
+}
+
+// stopIfCgoIsMissing recognizes the complaint of a dependency that has been built without its C code.
+func stopIfCgoIsMissing(text string) {
+	if strings.Contains(text, "CGO_ENABLED=0") || strings.Contains(text, "requires cgo") {
+		stopAtLimit(fmt.Sprintf("needs cgo, but the host cannot control C code. %s It says: %s", cgoAdvice, strings.TrimSpace(text)))
 	}
 }
 

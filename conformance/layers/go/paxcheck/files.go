@@ -62,6 +62,25 @@ func (p *Process) Copy(paths ...string) {
 	f.journal.add(unlisted)
 }
 
+// Hide hides the files and folders from before the test that match a pattern of filepath.Glob, such
+// as the state of a real run. The node still sees those that it has written itself.
+func (p *Process) Hide(patterns ...string) {
+	for _, pattern := range patterns {
+		hidden := p.files.locate(project, pattern)
+		for index, original := range hidden.originals {
+			var matches []string
+			runtime.AsLayer(func() { matches, _ = filepath.Glob(original) })
+			for _, match := range matches {
+				if !filepath.IsAbs(pattern) {
+					relative, _ := filepath.Rel(project.originals[index], match)
+					match = project.join(relative).path
+				}
+				p.files.removed[match] = true
+			}
+		}
+	}
+}
+
 // placeOf returns no path for something that is no file, such as a pipe.
 func (f *files) placeOf(descriptor int) place {
 	switch realPath := syscall.HostedPathOf(descriptor); {

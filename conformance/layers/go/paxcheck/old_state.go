@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 )
 
 // oldState has the files that still hold content from before the test, by their place's path. One
@@ -30,8 +31,10 @@ func (s oldState) noteUse(path string, reads, changes bool) {
 	}
 	file.isRead, file.isChanged = file.isRead || reads, file.isChanged || changes
 	if file.isRead && file.isChanged {
+		pattern := regexp.MustCompile(`\d+`).ReplaceAllString(spell(path), "*") // The nodes' files differ by a number.
 		stopAtLimit(fmt.Sprintf("reads and changes %s, so that is probably state from a real run, with which every node "+
-			"would start. Move it away. If the nodes need it, call node.Copy(%q) in the adapter's Args.", file.original, spell(path)))
+			"would start. Call node.Hide(%q) at the top of the adapter's Args or Start, and add any other files of that run. "+
+			"If the nodes need it, call node.Copy(%q) instead.", file.original, pattern, spell(path)))
 	}
 }
 

@@ -9,11 +9,12 @@ import re
 import socket
 import struct
 import sys
+import traceback
 from weakref import WeakValueDictionary
 
 from .libraries import is_library
 from .processes import Namespace
-from .tracebacks import list_chain
+from .tracebacks import find_program_name, is_adapter, list_chain
 
 # Before Python 3.11, these are different classes.
 _TIMEOUTS = (
@@ -44,6 +45,16 @@ def is_failure(error: BaseException) -> bool:
     """An exit, an interrupt and a cancellation are none."""
     requests = (SystemExit, KeyboardInterrupt, GeneratorExit, asyncio.CancelledError)
     return not isinstance(error, requests)
+
+
+def is_adapter_mistake(error: BaseException) -> bool:
+    """An assertion or a peer's error may be the program's, even in the adapter."""
+    frames = traceback.walk_tb(error.__traceback__)
+    paths = [frame.f_code.co_filename for frame, _ in frames]
+    is_in_adapter = any(map(is_adapter, paths)) and not any(
+        map(find_program_name, paths)
+    )
+    return is_in_adapter and isinstance(error, _MISTAKES)
 
 
 def is_parse_error(error: BaseException) -> bool:

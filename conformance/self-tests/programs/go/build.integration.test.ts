@@ -131,6 +131,18 @@ describe.skipIf(!canBuild || process.platform !== 'linux')(
       expect(message).not.toMatch(/exit status|Install Go/);
     });
 
+    test('says how to leave out a second program of the folder', () => {
+      const project = new Project('go-store');
+      project.addAdapter('go_store.go', '.');
+      const client = 'package main\n\nfunc main() {}\n';
+      project.write('client.go', client);
+      const message = refusalOf(drive(project, {}, 'go_store.go'));
+      expect(message).toMatch(/main in each of client\.go, main\.go.*"\/\/go:build ignore"/);
+      expect(message).not.toMatch(/adapter/i);
+      project.write('client.go', `//go:build ignore\n${client}`);
+      expect(drive(project, {}, 'go_store.go').stdout).toMatch(/^(CONFORMS|INCONCLUSIVE)/);
+    });
+
     test("refuses cgo in the program's own module", () => {
       const project = createProject();
       project.write('paxos/native.go', 'package paxos\n\nimport "C"\n');

@@ -140,9 +140,10 @@ describe.runIf(canRunPrograms)('a thread of a Python program', () => {
     expect((await runInThread(call)).uncaught).toEqual([]);
   });
 
-  test('ends the test with its line if it aborts outside a script', async () => {
+  test('is reported with its line if it aborts outside a script', async () => {
     const node = new LoneNode({ main: 'os.abort()', start: 'import main' });
-    await expect(node.start()).rejects.toThrow(/os\.abort\(\).*main\.py", line 2/s);
+    await node.start();
+    expect(node.uncaught.take().join()).toMatch(/os\.abort\(\).*main\.py", line 2/s);
   });
 });
 

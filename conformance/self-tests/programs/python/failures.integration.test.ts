@@ -197,6 +197,19 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     });
   });
 
+  test.each([
+    ['async = True', /Python 3\.6 or earlier.*replace the old name/],
+    ...(isPythonBefore(3, 12)
+      ? []
+      : ([
+          ['from collections import Callable', /virtual environment of Python 3\.9,/],
+          ['asyncio.coroutine', /virtual environment of Python 3\.10,/],
+          ['import asyncore', /virtual environment of Python 3\.11,/],
+        ] as const)),
+  ])('names the last Python that runs: %s', async (main, advice) => {
+    await expect(nodeWith(main).start()).rejects.toThrow(advice);
+  });
+
   describe('for Python 2', () => {
     test.each([
       'print "promise"',

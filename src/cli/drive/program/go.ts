@@ -18,6 +18,9 @@ const HOST = packagePath('conformance/starters/cluster/go/paxoscluster');
 /** An older Go fetches this release, unless GOTOOLCHAIN forbids it. */
 const BUILDER_MODULE = 'module builder\n\ngo 1.26.0\n';
 
+/** With this prefix, the builder says that the adapter is not at fault. */
+const REFUSAL = /^program: (.*)/ms;
+
 const INSTALL_ADVICE = 'Install Go 1.26 or later from go.dev, and put it on the path.';
 
 /**
@@ -61,7 +64,15 @@ export async function buildGoProgram(
     ...Object.entries({ ...paths, o: executable }).map(([flag, path]) => `-${flag}=${path}`),
     ...flags,
   );
-  if (!hasSucceeded) throw buildError(stdout + stderr.replace(/^exit status \d+\n$/m, ''));
+  if (!hasSucceeded) {
+    const output = stdout + stderr.replace(/^exit status \d+\n$/m, '');
+    const refusal = REFUSAL.exec(output)?.[1]?.trimEnd();
+    if (refusal === undefined) throw buildError(output);
+    throw new DriverError(
+      'PROGRAM_UNSUPPORTED',
+      `The program cannot be tested as it is. ${refusal}`,
+    );
+  }
   return { command: [executable], warnings: stdout.split('\n').filter((line) => line !== '') };
 }
 
