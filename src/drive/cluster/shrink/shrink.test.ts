@@ -166,3 +166,40 @@ test('the steps of a chain of messages do not each cost a trial', async () => {
   expect(shrunk.run.actions).toHaveLength(42);
   expect(shrunk.runCount).toBeLessThan(10);
 });
+
+test('a history ends with its failure, wherever shrinking stops', async () => {
+  // A node answers from its own copy, which a write reaches later.
+  const harness = await createThreeNodeHarness({
+    profiles: ['register'],
+    complete: ['returned'],
+    disks: 'names',
+    createNode: () => {
+      let copy: unknown = null;
+      return {
+        deliver: (value) => void (copy = value),
+        propose: (value, { does, op }) =>
+          does === 'read'
+            ? { events: [{ kind: 'returned', op, value: copy }] }
+            : { out: [{ to: 'n2', message: value }], events: [{ kind: 'returned', op }] },
+      };
+    },
+  });
+  const read: NodeAction = { do: 'propose', node: 'n2', value: null, does: 'read' };
+  const run = await harness.run(
+    [
+      { do: 'propose', node: 'n1', value: 'x', does: 'write' },
+      { do: 'deliver', from: 'n1', to: 'n2', message: 'x' },
+      read,
+      { do: 'propose', node: 'n1', value: 'y', does: 'write' },
+      read,
+    ],
+    'consensus',
+  );
+  const target = targetFor({ failureKind: 'consensus', run });
+  for (let shrinkRuns = 1; shrinkRuns <= 10; shrinkRuns++) {
+    const budget = new UserShrinkBudget({ ...harness.options, shrinkRuns }, () => {});
+    const { run: shrunk } = await shrinkSchedule(harness, run, target, budget);
+    const failingStep = shrunk.cluster.recorder.stepOf(target.findingOf(shrunk)!);
+    expect(failingStep).toBe(shrunk.actions.length - 1);
+  }
+});

@@ -138,6 +138,7 @@ class Shrinker {
   /** The dead ends that the latest pass over them could not remove, and the cost at its end. */
   private readonly neededIds = new Set<number>();
   private costAfterDeadEnds: number | undefined;
+  private needsEnding = false;
   private cost = Infinity;
   private runCount = 0;
   private spentWork = 0;
@@ -439,7 +440,18 @@ class Shrinker {
     this.forecast = new Forecast(this.steps, adaptedRun.sentMessages);
     this.failingId = this.findFailingStep()?.id;
     this.onShorter?.(this.result);
+    await this.removeEnding();
     return true;
+  }
+
+  /**
+   * A history is judged only at the end of its run, so a shorter one may fail long before that. This
+   * trial is free, and is given up once the failure has needed what follows it.
+   */
+  private async removeEnding(): Promise<void> {
+    const end = this.steps.findIndex(({ id }) => id === this.failingId) + 1;
+    if (this.needsEnding || end === 0 || end === this.steps.length) return;
+    this.needsEnding = !(await this.runSteps(this.steps.slice(0, end), 'origin'));
   }
 
   private findFailingStep(): Step | undefined {
