@@ -1,8 +1,9 @@
 // A program chooses its files' names and its messages, so a report must show them as text.
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { formatSchedulePage } from '../../../src/cli/drive/schedule-page.js';
 import { runPaxcheck } from '../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 import { canRunPrograms, lines } from './python/layer.js';
@@ -52,8 +53,18 @@ describe.runIf(canRunPrograms)("a program's lines and messages", () => {
     expect(report).not.toMatch(/event \d/);
   });
 
-  test.each(['junit', 'html'])('are text in %s', (format) => {
-    const report = drive('--replay', 'failure.json', '--format', format);
+  const REPORTS = {
+    JUnit: () => drive('--replay', 'failure.json', '--format', 'junit'),
+    HTML: () =>
+      formatSchedulePage(
+        '<body><script></script></body>',
+        [{ name: 'failure.json', bytes: readFileSync(join(folder, 'failure.json')) }],
+        drive('--replay', 'failure.json', '--verbose').split('\n'),
+      ),
+  };
+
+  test.each(Object.entries(REPORTS))('are text in %s', (_, write) => {
+    const report = write();
     expect(report).toMatch(/&lt;img src=x&gt;.*\.py:7/);
     expect(report).not.toContain(MARKUP);
     expect(report).not.toContain(ESCAPE);

@@ -489,6 +489,20 @@ describe('a run that ends in a wrong decision', () => {
     ]);
   });
 
+  it('spells out a way of storing only once', () => {
+    const storing = ([action, step]: Step, files: string): Step => [action, { ...step, files }];
+    const run = [
+      storing(propose(to2), 'wrote a1 (node.py:3), synced it (node.py:4)'),
+      storing(deliver(to2), 'wrote a2 (node.py:3), synced it (node.py:4)'),
+      storing([{ do: 'fire', node: 'n2', timer: 't' }], 'wrote a2 (node.py:3)'),
+    ];
+    expect(showFailure(run).filter((line) => line.startsWith('wrote'))).toEqual([
+      'wrote a1 (node.py:3), synced it (node.py:4)',
+      'wrote its files as in step 1',
+      'wrote a2 (node.py:3)',
+    ]);
+  });
+
   it('names the line and the readable form of a write that TCP has resent', () => {
     const retry = dialer.retry('prepare');
     const out = [{ to: 'n2', message: prepare.message, at: 'node.py:7', text: 'Prepare(n=1)' }];
