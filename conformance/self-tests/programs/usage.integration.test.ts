@@ -48,6 +48,21 @@ describe.skipIf(process.platform === 'win32')('--program', () => {
     });
   });
 
+  test.for(['exec("assert False")', '__import__("program").read()'])(
+    'blames the program if on_step fails in %s',
+    (call, { skip }) => {
+      skip(!canRunPrograms);
+      const cwd = temporaryFolder();
+      const start = `def start(node):\n  node.on_request = print\n  node.on_step = lambda: ${call}`;
+      const serve = 'serve_program({}, start, node_of=None)';
+      writeFileSync(join(cwd, 'program.py'), 'def read():\n  return {}["chosen"]\n');
+      writeFileSync(join(cwd, 'adapter.py'), `from paxos_program import *\n${start}\n${serve}\n`);
+      const { stdout, stderr } = runPaxcheck(['drive', '--program=adapter.py'], { cwd });
+      expect(stdout + stderr).toMatch(/AssertionError|KeyError/);
+      expect(stdout + stderr).not.toContain('Fix that error in the adapter');
+    },
+  );
+
   test.for(['on_step = lambda: node.missing', 'on_request = lambda value: {}[value]'])(
     'blames the adapter for its mistake in %s',
     (handler, { skip }) => {

@@ -1,7 +1,7 @@
 /** Chooses the steps of a program's schedule that its report prints. The others are only counted. */
 
 import { causalPast } from '../../schedule/causal-past.js';
-import { actingNode } from '../../schedule/schedule.js';
+import { type NodeAction, actingNode } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import type { Connections } from './connections.js';
 import { type Moment, hasMessage } from './schedule-history.js';
@@ -29,6 +29,10 @@ export function isBookkeeping(
   if (message === undefined) return true;
   return action.do === 'deliver' && message.isFailure !== true && GREETING.test(message.text);
 }
+
+/** The messages that follow show what such a step did. A paused thread's timer shows a race. */
+export const isRoutine = (action: NodeAction): boolean =>
+  action.do === 'duplicate' || (action.do === 'fire' && action.timer !== 'pause');
 
 /**
  * Returns the steps that lead to the marked ones. A fault of the network stays if it comes before

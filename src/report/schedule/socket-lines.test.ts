@@ -467,12 +467,13 @@ describe('a run that ends in a wrong decision', () => {
   });
 
   it.each([
-    [12, 25],
-    [13, 14],
-  ])('after %i rounds with a timer each has %i lines', (rounds, lineCount) => {
+    [12, 'sleep', 25],
+    [13, 'sleep', 14],
+    [13, 'pause', 27],
+  ])('after %i rounds with the timer %s has %i lines', (rounds, timer, lineCount) => {
     const run = Array.from({ length: rounds }, (_, round) => {
       const ping = datagram('n1', 'n2', `ping ${round}`);
-      return [fire('sleep', ping), deliver(ping)];
+      return [fire(timer, ping), deliver(ping)];
     }).flat();
     const lines = showFailure([propose(), ...run]);
     expect(lines.filter((line) => /^(! )?\d+\./.test(line))).toHaveLength(lineCount);

@@ -6,7 +6,7 @@ import { type Envelope, type NodeAction, actingNode } from '../../schedule/sched
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
-import { type StepTraits, findLeadingSteps, isBookkeeping } from './folding.js';
+import { type StepTraits, findLeadingSteps, isBookkeeping, isRoutine } from './folding.js';
 import { type Moment, describeOrigin, hasMessage } from './schedule-history.js';
 
 /** On a longer line, the reply would be hard to find. */
@@ -63,7 +63,7 @@ export function listSocketLines(
   const lines = arrange(history, connections, traits, shown, notes);
   if (lines.length <= MAX_LINES || leading === undefined) return lines;
   const isMinor = (step: number): boolean =>
-    ['fire', 'duplicate'].includes(actionOf(step).do) && isPlain(step) && !notes.has(step);
+    isRoutine(actionOf(step)) && isPlain(step) && !notes.has(step);
   const major = shown.filter((step) => !isMinor(step));
   return arrange(history, connections, traits, major, notes);
 }

@@ -25,7 +25,6 @@ func notify(text string) { _, _ = syscall.Write(syscall.Stderr, []byte("paxcheck
 
 func (c *console) print(text []byte) {
 	freezeIfExited()
-	stopIfCgoIsMissing(string(text))
 	c.add(runtime.TakePrinted(), nil)
 	c.add(string(text), traceProgram())
 }

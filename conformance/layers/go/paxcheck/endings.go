@@ -43,7 +43,9 @@ func notePanic(cause any, isFatal bool) {
 	}
 	stopIfCgoIsMissing(fmt.Sprint(cause))
 	message := fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack())))
-	if host := process.host; isInAdapter() {
+	// An adapter's own call of panic is an assertion about the program.
+	_, isMistake := cause.(runtime.Error)
+	if host := process.host; isMistake && isInAdapter() {
 		host.output(func() { host.failure = cmp.Or(host.failure, message) })
 		freeze()
 	}
@@ -65,7 +67,7 @@ func isInAdapter() bool {
 
 // stopIfCgoIsMissing recognizes the complaint of a dependency that has been built without its C code.
 func stopIfCgoIsMissing(text string) {
-	if strings.Contains(text, "CGO_ENABLED=0") || strings.Contains(text, "requires cgo") {
+	if strings.Contains(text, "requires cgo") {
 		stopAtLimit(fmt.Sprintf("needs cgo, but the host cannot control C code. %s It says: %s", cgoAdvice, strings.TrimSpace(text)))
 	}
 }
@@ -75,6 +77,7 @@ func exit(status int) {
 	process.console.add(runtime.TakePrinted(), nil)
 	if status != 0 {
 		printed := cmp.Or(process.console.unfinished, process.console.lastLine)
+		stopIfCgoIsMissing(printed)
 		process.uncaught = fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
 			status, printed, programFrames(string(debug.Stack())))
 	}

@@ -47,14 +47,19 @@ def is_failure(error: BaseException) -> bool:
     return not isinstance(error, requests)
 
 
-def is_adapter_mistake(error: BaseException) -> bool:
-    """An assertion or a peer's error may be the program's, even in the adapter."""
+def is_from_adapter(error: BaseException) -> bool:
+    """An assertion is about the program, even if the adapter makes it."""
     frames = traceback.walk_tb(error.__traceback__)
     paths = [frame.f_code.co_filename for frame, _ in frames]
     is_in_adapter = any(map(is_adapter, paths)) and not any(
         map(find_program_name, paths)
     )
-    return is_in_adapter and isinstance(error, _MISTAKES)
+    return is_in_adapter and not isinstance(error, AssertionError)
+
+
+def is_adapter_mistake(error: BaseException) -> bool:
+    """Another error of a request may come from a peer's reply."""
+    return is_from_adapter(error) and isinstance(error, _MISTAKES)
 
 
 def is_parse_error(error: BaseException) -> bool:

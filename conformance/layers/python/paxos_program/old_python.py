@@ -22,9 +22,11 @@ _MISSING_NAME = re.compile(r"(?:named|name|attribute) '(\w+)'")
 _REMOVALS = {
     6: r"^SyntaxError: .*(\basync\b(?! +(def|for|with)\b)|\bawait *[=,)])",
     7: r"module 'time' has no attribute 'clock'",
-    8: r"has no attribute 'isAlive'|'.*Task' has no attribute '(all_tasks|current_task)'",
+    8: r"'(?!NoneType)\w+' object has no attribute 'isAlive'"
+    r"|'.*Task' has no attribute '(all_tasks|current_task)'",
     9: r"'collections' has no attribute '[A-Z]|name '[A-Z]\w+' from 'collections'"
-    r"|unexpected keyword argument 'loop'",
+    r"|\b(sleep|wait|wait_for|gather|create_\w+|(Queue|Lock|Event)\.__init__)\(\)"
+    r" got an unexpected keyword argument 'loop'",
     10: r"'asyncio' has no attribute 'coroutine'|name 'coroutine' from 'asyncio'"
     r"|'inspect' has no attribute 'getargspec'|Passing coroutines is forbidden",
     11: r"No module named '(asyncore|asynchat|distutils|imp|smtpd)'|'SafeConfigParser'",
