@@ -38,8 +38,9 @@ var prologues = []prologue{
 	{"runtime", "defaultGOMAXPROCSInit", "return"},
 	{"runtime", "gcComputeStartingStackSize", "return"},
 	{"runtime", "chansend1", "ReachLock()"},
-	{"runtime", "chanrecv1", "ReachLock()"},
-	{"runtime", "chanrecv2", "ReachLock()"},
+	{"runtime", "chanrecv1", "ReachLock(); if $2 != nil { noteReceive(sys.GetCallerPC()) }"},
+	{"runtime", "chanrecv2", "ReachLock(); noteReceive(sys.GetCallerPC())"},
+	{"runtime", "selectgo", "noteReceive(sys.GetCallerPC())"},
 	{"sync", "(m *Mutex) Lock", "runtime.ReachLock()"},
 	{"sync", "(rw *RWMutex) RLock", "runtime.ReachLock()"},
 	{"time", "Now", "if isLeading() { return readHosted() }"},
@@ -50,7 +51,7 @@ var prologues = []prologue{
 	{"crypto/tls", "(c *Conn) handshakeContext", `net.HostedLimit("uses TLS, which the host does not simulate. Turn it off for the test.")`},
 
 	// These libraries write on the program's behalf, with none of its frames on the stack.
-	{"runtime", "gdestroy", "$1.writesFor = nil"},
+	{"runtime", "gdestroy", "$1.writesFor, $1.startedBy = nil, nil"},
 	{"net/rpc", "(s *service) call", "runtime.WriteForHandler($4.method.Func.Pointer())"},
 	{"net/http", "(c *conn) readRequest", "runtime.WriteFor(nil)"},
 	{"net/http", "(f HandlerFunc) ServeHTTP", "runtime.WriteForHandler(reflect.ValueOf(f).Pointer())"},
@@ -158,7 +159,9 @@ var programEdits = []edit{
 	{"runtime/proc.go", "newg = malg(stackMin)", "newg = malg(int32(startingStackSize))"},
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = 16 << 10"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
-	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; writesFor []uintptr; $0"},
+	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; writesFor, startedBy []uintptr; $0"},
+	{"runtime/proc.go", "func newproc(fn *funcval) {", "$0 startedBy := traceStart()"},
+	{"runtime/proc.go", "newg := newproc1(fn, gp, pc, false, waitReasonZero)", "$0; newg.startedBy = startedBy"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e, true) }; $0"},
 	// A server recovers from a handler's bug, which would then pass for a lost message.
 	{"net/http/server.go", "err != nil && err != ErrAbortHandler {", "$0 runtime.Hosted.Panic(err, false)"},

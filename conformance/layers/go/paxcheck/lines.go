@@ -15,6 +15,9 @@ type tracedLine struct {
 
 func programLines(counters []uintptr) (stack []string) {
 	for _, counter := range counters {
+		if counter == 0 && stack == nil {
+			break // A library's goroutine does not send for the line that started it.
+		}
 		if frame := callerAt(counter); frame.ownLine != "" && !frame.isAdapter && len(stack) < maxTracedFrames {
 			stack = append(stack, frame.ownLine)
 		}

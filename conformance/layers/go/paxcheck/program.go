@@ -152,6 +152,7 @@ func newProcess(host *Host, program Program) *Process {
 	}
 	p.network = newNetwork(host, inherited.Accepted)
 	runtime.Hosted.IsExplaining = host.explains
+	runtime.Hosted.IsOwnCode = func(counter uintptr) bool { return callerAt(counter).ownLine != "" }
 	runtime.Hosted.Panic, runtime.Hosted.Limit, syscall.Hosted.Exit = notePanic, stopAtLimit, exit
 	syscall.Hosted.Print, syscall.Hosted.ReadInput = p.console.print, p.console.read
 	syscall.Hosted.Name, syscall.Hosted.ProcessID = p.ID, p.idAtStart(host.incarnation)

@@ -15,6 +15,7 @@ import weakref
 from collections.abc import Iterator
 from types import CodeType, FrameType
 
+from . import lines
 from .faults import faults
 from .libraries import is_standard
 from .scheduler import Turn, scheduler
@@ -24,7 +25,8 @@ _TIMER = "pause"
 _PAUSE_MS = 20
 # Their transactions hold real locks.
 _LOCKING_PACKAGES = ("lmdb", "apsw", "berkeleydb", "bsddb3", "rocksdb", "rocksdict")
-_PRIMITIVE_FILES = (threading.__file__, queue.__file__)
+# `lines` wraps the methods of queues, which must keep their switch points.
+_PRIMITIVE_FILES = (threading.__file__, queue.__file__, lines.__file__)
 _CODES_WITHOUT_PAUSES = (
     socket.SocketIO.write.__code__,  # a buffered writer holds its lock
     weakref.finalize.__call__.__code__,

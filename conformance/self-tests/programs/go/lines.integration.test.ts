@@ -31,7 +31,7 @@ func main() {
 	listener, _ := net.Listen("tcp", ":1")
 	rpc.Register(&Acceptor{})
 	go rpc.Accept(listener)
-	http.ListenAndServe(":2", http.HandlerFunc(answer))
+	http.ListenAndServe(":2", http.HandlerFunc(answer)) // serve
 }
 func send(c net.Conn) {
 	c.Write([]byte("prepare")) // helper
@@ -43,6 +43,18 @@ func ask(kind string) {
 		send(c) // caller
 		log.SetFlags(0)
 		log.Printf("sent") // log
+	case "go":
+		c, _ := net.Dial("udp", "n2:3")
+		go func() { // outer
+			go send(c) // inner
+		}()
+	case "channel":
+		c, _ := net.Dial("udp", "n2:3")
+		work := make(chan int)
+		go func() {
+			for range work { send(c) } // worker
+		}()
+		work <- 1
 	case "rpc":
 		client, _ := rpc.Dial("tcp", "n2:1")
 		client.Call("Acceptor.Prepare", 1, new(int)) // call
@@ -70,8 +82,10 @@ describe.skipIf(!canBuild)('a Go program', () => {
 
   test.each([
     ['udp', ['helper < caller', 'sent: log']],
+    ['go', ['helper < inner < outer']],
+    ['channel', ['helper < worker']],
     ['rpc', ['call', 'method']],
-    ['body', ['get', 'body']],
+    ['body', ['get', 'body < serve']],
     ['empty', ['get', 'handler']],
   ])('has its lines listed: %s', async (kind, expected) => {
     expect(await traceRequest(`exec '${executable}'`, SOURCE, kind)).toEqual(expected);

@@ -43,7 +43,7 @@ async def call():
     writer.write(b"pare\\n")
     await reader.readline()
 def serve(port): asyncio.run(listen(port))
-def ask(): asyncio.run(call())
+def ask(): asyncio.run(call())  # run
 `;
 
 const XMLRPC = `
@@ -63,6 +63,34 @@ def ask():
     ServerProxy("http://localhost:8001").prepare(2)  # call
 `;
 
+const HANDOVERS = `
+import asyncio, queue, socket, threading
+from concurrent.futures import ThreadPoolExecutor
+def serve(port): pass
+def send(*_):
+    socket.socket(type=socket.SOCK_DGRAM).sendto(b"x", ("localhost", 8001))  # send
+async def drain(items):
+    send(await items.get())  # drain
+async def fill():
+    items = asyncio.Queue()
+    await items.put(1)  # async put
+    await asyncio.create_task(drain(items))
+def ask():
+    thread = threading.Thread(target=send)
+    thread.start()  # start
+    thread.join()
+    pool = ThreadPoolExecutor(1)
+    pool.submit(int).result()
+    pool.submit(send).result()  # submit
+    asyncio.run(fill())  # run
+    for items in (queue.Queue(), queue.SimpleQueue()):
+        items.put(1)  # put
+        items.put(2)
+        items.put(3)
+        send(items.get())  # get
+        send(items.get(), items.get())  # batch
+`;
+
 describe.skipIf(!canRunPrograms)("a Python program's lines", () => {
   test.each([
     [
@@ -70,7 +98,20 @@ describe.skipIf(!canRunPrograms)("a Python program's lines", () => {
       UDP,
       ['helper < caller', 'got prepare: print', 'WARNING:root:late: log'],
     ],
-    ['asyncio', ASYNCIO, ['first write', 'reply']],
+    ['asyncio', ASYNCIO, ['first write < run', 'reply']],
+    [
+      'threads, executors and queues',
+      HANDOVERS,
+      [
+        'start',
+        'submit',
+        'drain < async put < run',
+        'get < put',
+        'batch',
+        'get < put',
+        'batch',
+      ].map((callers) => `send < ${callers}`),
+    ],
     ["a library's reply", XMLRPC, ['call', isPythonBefore(3, 12) ? 'loop' : 'promise < loop']],
   ])('are listed for %s', async (_, source, expected) => {
     const folder = temporaryFolder();

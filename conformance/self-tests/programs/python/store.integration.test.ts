@@ -62,6 +62,7 @@ describe.runIf(canRunPrograms)('an operation of a Python store', () => {
 
   test.each([
     [SWAP, 'return None', /compare_and_set returned None, no bool/],
+    [WRITE, 'misspelt', /NameError: name 'misspelt'/],
     [WRITE, 'return asyncio.sleep(1)', /put returned a coroutine, but must wait/],
     [WRITE, 'return Future()', /put returned a Future, but must wait/],
     [READ, 'return asyncio.sleep(1)', /get returned a coroutine, but must wait/],

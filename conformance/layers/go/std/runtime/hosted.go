@@ -17,6 +17,7 @@ var Hosted struct {
 	ReachLock func() // nil, unless a goroutine is to pause in this step
 
 	IsExplaining bool // whether paxcheck wants the program's lines
+	IsOwnCode    func(counter uintptr) bool
 }
 
 var hosted struct {
@@ -99,12 +100,29 @@ func Origin() (parent uint64, creator string) {
 }
 
 // Trace returns the caller's stack, but only if paxcheck wants the program's lines.
+// It continues with a zero, and then the trace of the goroutine's go statement.
 func Trace() []uintptr {
 	if !Hosted.IsExplaining {
 		return nil
 	}
 	counters := make([]uintptr, 100)
-	return counters[:Callers(2, counters)]
+	return append(append(counters[:Callers(2, counters)], 0), getg().startedBy...)
+}
+
+// traceStart runs in each go statement. A timer's is on the system stack.
+func traceStart() []uintptr {
+	if !Hosted.IsExplaining || !IsHosted() || getg() != getg().m.curg {
+		return nil
+	}
+	trace := Trace()
+	return trace[:min(len(trace), 200)]
+}
+
+// noteReceive forgets the start of a goroutine that may now work for whoever has sent to it.
+func noteReceive(counter uintptr) {
+	if getg().startedBy != nil && IsProgram() && Hosted.IsOwnCode(counter) {
+		getg().startedBy = nil
+	}
 }
 
 // WriteFor says that the library's next writes in this goroutine are on behalf of that stack.
