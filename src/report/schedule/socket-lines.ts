@@ -121,10 +121,10 @@ function arrange(
   }
 
   function joinTimers(index: number): Entry | undefined {
-    const isPlainTimer = (step: number | undefined): boolean =>
-      step !== undefined && actionOf(step).do === 'fire' && isPlain(step);
+    const isTimer = (step: number | undefined): boolean =>
+      step !== undefined && actionOf(step).do === 'fire' && !isMarked(step);
     let end = index;
-    while (isPlainTimer(shown[end])) end++;
+    while (isTimer(shown[end])) end++;
     const numbers = shown.slice(index, end);
     if (numbers.length < 2) return undefined;
     const timers = truncateText(listTimers(numbers.map(actionOf)), MAX_TEXT_CHARS);
