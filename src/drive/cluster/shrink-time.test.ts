@@ -51,3 +51,17 @@ test('only the first unsafe finding renews the time', async () => {
   time.noteUnsafeVerdict();
   expect(await useUp()).toBe(0);
 });
+
+test.each([
+  [undefined, 60],
+  [5, 5],
+])('with the limit %s, work that deserves overtime gets %i s', async (limit, seconds) => {
+  const { time, pass } = createClock(limit);
+  await time.spend(1, () => {
+    pass(seconds - 1);
+    expect(time.isUp(true)).toBe(false);
+    pass(1);
+    expect(time.isUp(true)).toBe(true);
+    return Promise.resolve();
+  });
+});

@@ -3,6 +3,9 @@
 /** By default that work may take as long as the search has, but at least this long. */
 export const MIN_SHRINK_SECONDS = 20;
 
+/** What the default adds while a program's schedule is too long to read. Its runs are slow. */
+const OVERTIME_MS = 40_000;
+
 /** What `--shrink-seconds` allows for all failures of a test together. All other time is the search's. */
 export class ShrinkTime {
   /** True once the test has an unsafe finding that the user has not listed as known. */
@@ -20,8 +23,9 @@ export class ShrinkTime {
   }
 
   /** True if the work in `spend` should end. */
-  isUp(): boolean {
-    return this.nowMs() >= (this.deadlineMs ?? Infinity);
+  isUp(deservesOvertime = false): boolean {
+    const overtimeMs = deservesOvertime && this.limitSeconds === undefined ? OVERTIME_MS : 0;
+    return this.nowMs() >= (this.deadlineMs ?? Infinity) + overtimeMs;
   }
 
   /** The first call grants the whole time again, so that earlier failures take none from this one. */

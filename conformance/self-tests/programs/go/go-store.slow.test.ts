@@ -35,7 +35,7 @@ describe.skipIf(!canBuild)('go-store', { timeout: 900_000 }, () => {
     const search = ['--random-runs=600', '--shrink-runs=20', '--seed=1'];
     const found = drive(bug, ...search, `--save=${schedule}`);
     for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)]) {
-      expect(stdout).toMatch(/^UNSAFE .*linearizable.*invoked write.*> event \d+ +n\d returned/s);
+      expect(stdout).toMatch(/^UNSAFE .*linearizable.*invoked write.*> step \d+ +n\d returned/s);
       // Only the program's own messages, which are capitalized, may have these words.
       expect(stdout).not.toMatch(/\b(decision|decide|promise|vote)/);
       expect(status).toBe(1);

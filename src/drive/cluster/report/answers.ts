@@ -102,13 +102,17 @@ function answerRestarts(report: ClusterReport, facts: ProgramFacts): string {
     return reached.restarts > 0
       ? `nodes were restarted ${plural(reached.restarts, 'time')}, and kept only their files`
       : `none in ${replay === undefined ? 'these runs' : 'this schedule'}`;
-  const [step] = stepsThat('restart', failure);
-  if (step === undefined) return 'the failure occurs without any';
+  const steps = stepsThat('restart', failure);
+  if (steps.length === 0) return 'the failure occurs without any';
   const reason =
     writtenFiles === undefined
       ? ''
       : `, since the program writes ${joinWithAnd(writtenFiles.slice(0, MAX_LISTED))}`;
-  return `the failure follows one in step ${step}${reason}; if nodes are not meant to recover, ${restartOptions.never} ends them`;
+  const restarts =
+    steps.length === 1
+      ? `one in step ${steps[0]}`
+      : `${steps.length}, the last in step ${steps.at(-1)}`;
+  return `the failure follows ${restarts}${reason}; if nodes are not meant to recover, ${restartOptions.never} ends them`;
 }
 
 function answerFaults({ findings, reached, verdict }: ClusterReport): LabelledDetail[] {
@@ -123,17 +127,14 @@ function answerFaults({ findings, reached, verdict }: ClusterReport): LabelledDe
 export function listAnswers(report: ClusterReport, facts: ProgramFacts): LabelledDetail[] {
   const { findings } = report;
   const isUnsafe = findings[0]?.verdict === 'unsafe' && violatesRule(findings[0]);
+  const faults = answerFaults(report);
+  // A fault's own line says more than the restart that follows it.
+  const needsRestart =
+    isUnsafe && faults.length === 0 && stepsThat('restart', findings[0]!).length > 0;
   const answers: [isShown: boolean, ...LabelledDetail][] = [
     [!isUnsafe, 'Safety', answerSafety(report)],
     [!isUnsafe || findings.some(isStall), 'Progress', answerProgress(report)],
-    [
-      !isUnsafe || stepsThat('restart', findings[0]!).length > 0,
-      'Restarts',
-      answerRestarts(report, facts),
-    ],
+    [!isUnsafe || needsRestart, 'Restarts', answerRestarts(report, facts)],
   ];
-  return [
-    ...answers.filter(([isShown]) => isShown).map(([, ...answer]) => answer),
-    ...answerFaults(report),
-  ];
+  return [...answers.filter(([isShown]) => isShown).map(([, ...answer]) => answer), ...faults];
 }

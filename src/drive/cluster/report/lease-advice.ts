@@ -42,7 +42,7 @@ export const adviseClocks = (findings: readonly ClusterFinding[], terms: Terms):
     .slice(0, 1)
     .map(
       ({ at }) =>
-        `${at} answered the read without asking a peer. If it relies on a lease, declare the drift ` +
-        `that the lease allows for, such as ${terms.driftOption}, and search again. Until then, ` +
-        'clocks are arbitrary, and no lease is safe. See docs/guides/leases.md.',
+        `${at} answered the read without asking a peer. Let it first hear from a quorum that its ` +
+        'state is current. If it relies on a lease instead, declare the drift that the lease ' +
+        `allows for, such as ${terms.driftOption}: see docs/guides/leases.md.`,
     );

@@ -733,7 +733,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         /^UNSAFE {2}buggy node own-value \(TypeScript\): a node in a 3-node cluster violates accept-takes-highest-vote, and the cluster then violates agreement \(\d+ runs, 0 simulated\)\n/,
       );
       expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
-      expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
+      expect(text).toMatch(/\n {7}n\d promise \d+, no vote\n/);
       expect(text).toMatch(
         /Cause: .*\[accept-takes-highest-vote\] at n\d\n[^]*Expected: [^]*Actual: [^]*Consequence[^]*Confirmed: the nodes themselves violate agreement/,
       );

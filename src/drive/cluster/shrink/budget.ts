@@ -24,7 +24,7 @@ export type ShrinkLimit = 'shrink-seconds' | 'shrink-runs' | 'max-seconds';
 
 export interface ShrinkBudget {
   /** Counts a trial run, or returns false if there may be no more after this much work. */
-  claimRun(spentWork: number): boolean;
+  claimRun(spentWork: number, isLong?: boolean): boolean;
   /** The option that made `claimRun` return false. */
   readonly reachedLimit?: ShrinkLimit | undefined;
   /** The deadline of the whole test, which also interrupts a run. */
@@ -46,17 +46,17 @@ export class UserShrinkBudget implements ShrinkBudget {
 
   readonly isLate = (): boolean => this.options.isLate();
 
-  claimRun(spentWork: number): boolean {
-    this.reachedLimit = this.findReachedLimit(spentWork);
+  claimRun(spentWork: number, isLong = false): boolean {
+    this.reachedLimit = this.findReachedLimit(spentWork, isLong);
     this.runCount++;
     return this.reachedLimit === undefined && spentWork < this.sufficientWork;
   }
 
-  private findReachedLimit(spentWork: number): ShrinkLimit | undefined {
-    const { shrinkRuns, shrinkTime, isLate } = this.options;
+  private findReachedLimit(spentWork: number, isLong: boolean): ShrinkLimit | undefined {
+    const { shrinkRuns, shrinkTime, isLate, program } = this.options;
     const maxWork = STEPS_PER_RUN * Math.max(shrinkRuns, CLUSTER_DEFAULTS.shrinkRuns);
     if (this.runCount >= shrinkRuns || spentWork >= maxWork) return 'shrink-runs';
-    if (shrinkTime?.isUp() === true) return 'shrink-seconds';
+    if (shrinkTime?.isUp(isLong && program !== undefined) === true) return 'shrink-seconds';
     return isLate(SHRINKING_TIME_SHARE) ? 'max-seconds' : undefined;
   }
 }

@@ -402,7 +402,8 @@ class Shrinker {
   }
 
   private claimTrial(): boolean {
-    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork);
+    const isLong = this.run.actions.length > SHORT_SCHEDULE_STEPS;
+    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork, isLong);
     if (this.isStopped) return false;
     this.runCount++;
     this.budget.progress(
