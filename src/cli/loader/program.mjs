@@ -64,6 +64,15 @@ function createProgram(workspace, project, owners) {
   const options = emitOptionsOf(workspace, project);
   const host = ts.createCompilerHost(options);
   host.readFile = (name) => system.readFile(name);
+  const parse = host.getSourceFile.bind(host);
+  // The program files each import under the importer's format, so that must not change later.
+  host.getSourceFile = (name, ...rest) => {
+    const [file, owner] = [parse(name, ...rest), owners.get(join(name))];
+    if (file === undefined || owner === undefined) return file;
+    const isModule = runsAsModule(workspace, owner.project, join(name)) || needsModule(ts, file);
+    file.impliedNodeFormat = isModule ? ts.ModuleKind.ESNext : ts.ModuleKind.CommonJS;
+    return file;
+  };
   host.resolveModuleNameLiterals = (literals, from) =>
     literals.map(({ text }) =>
       lookUp(workspace, owners.get(join(from))?.project ?? project, text, from),
@@ -131,8 +140,6 @@ function compileFile(workspace, { project, targets }, program, file) {
   const declarations = file.statements.filter(ts.isImportDeclaration);
   const specifierOf = (/** @type {TypeScript.ImportDeclaration} */ { moduleSpecifier }) =>
     /** @type {TypeScript.StringLiteral} */ (moduleSpecifier).text;
-  const isModule = runsAsModule(workspace, project, path) || needsModule(ts, file);
-  file.impliedNodeFormat = isModule ? ts.ModuleKind.ESNext : ts.ModuleKind.CommonJS;
   // The default depends on the version of TypeScript. A default import of CommonJS needs the
   // option, and a call of a namespace import needs it to be off.
   program.getCompilerOptions().esModuleInterop =
@@ -140,7 +147,7 @@ function compileFile(workspace, { project, targets }, program, file) {
     declarations.some((node) => node.importClause?.name && !isImported(specifierOf(node)));
   let code = '';
   program.emit(file, (_name, text) => (code = text));
-  if (isModule) return { source: code, imports };
+  if (file.impliedNodeFormat === ts.ModuleKind.ESNext) return { source: code, imports };
   const declared = new Set(declarations.map(specifierOf));
   // A `require` that the user wrote may be for an optional package, or never run.
   const isStatic = (/** @type {string} */ specifier) =>

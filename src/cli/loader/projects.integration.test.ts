@@ -125,6 +125,46 @@ it.each(Object.entries(PROJECTS))('runs as the output of tsc does: %s', (_, file
   expect(load(files)).toBe(expected);
 });
 
+it('drops re-exported types under every module setting', () => {
+  const settings = [
+    undefined,
+    {},
+    { module: 'commonjs', moduleResolution: 'node10' },
+    { module: 'commonjs', moduleResolution: 'bundler' },
+    { module: 'es2020', moduleResolution: 'node10' },
+    { module: 'es2020', moduleResolution: 'classic' },
+    { module: 'esnext', moduleResolution: 'bundler' },
+    { module: 'esnext', moduleResolution: 'bundler', isolatedModules: true },
+    { module: 'preserve' },
+    { module: 'node16' },
+    { module: 'nodenext' },
+  ];
+  const sources: Files = {
+    'a.ts': 'export interface T {} export default interface D {} export const one = 1;',
+    'star.ts': "export * from './a.js'; export { default } from './a.js';",
+    'named.ts': "export { T, one, default as D } from './star.js';",
+    'local.ts': "import { T, D, one } from './named.js'; export { T, one }; export default D;",
+    // `import.meta` makes this an ES module in every project.
+    'index.ts': "export { default, T, one } from './local.js'; void import.meta;",
+    // As in Node, CommonJS always has a default export.
+    'main.ts': `import * as all from './index.js';
+      console.log(JSON.stringify({ ...all, default: undefined }));`,
+  };
+  const projects = settings.flatMap((options) =>
+    ['commonjs', 'module'].map((type): Files => ({
+      ...sources,
+      'package.json': JSON.stringify({ type }),
+      ...(options && { 'tsconfig.json': config(options) }),
+    })),
+  );
+  const files = projects.flatMap((project, index) =>
+    Object.entries(project).map(([name, text]) => [`${index}/${name}`, text] as const),
+  );
+  const main = projects.map((_, index) => `await import('./${index}/main.ts');`).join('\n');
+  const output = load({ ...Object.fromEntries(files), 'main.mjs': main }, 'main.mjs');
+  expect(output).toBe('{"one":1}\n'.repeat(projects.length));
+});
+
 it('gives each file the nearest configuration, or the referenced one that includes it', () => {
   const output = load({
     'main.ts': `import a from './old/a'; import b from './split/src/b'; import c from './split/c';
