@@ -173,6 +173,33 @@ describe('importing runs of Paxos.tla', () => {
     );
   });
 
+  it('reads the module that TLC saves, or says what to pass instead', () => {
+    const saved = [
+      '---- MODULE My-Synod_TTrace_17 ----',
+      '_trace ==',
+      '\\*trace == IODeserialize("My-Synod_TTrace_17.bin", TRUE)',
+      '---- MODULE My-Synod_TETrace ----',
+      'trace == ',
+      '    <<',
+      '    ([maxBal |-> (a1 :> -1),msgs |-> {}]),',
+      '    ([maxBal |-> (a1 :> -1),msgs |-> {[type |-> "1a", bal |-> 4]}])',
+      '    >>',
+      '----',
+      '---- CONFIG My-Synod_TTrace_17 ----',
+    ].join('\n');
+    expect(isTlcConsoleOutput(saved)).toBe(true);
+    for (const text of [saved, saved.replaceAll('\n', '\r\n')])
+      expect(eventsOf(fromTlcConsole(text, 'MC.tla'))).toEqual([
+        { at: 'leader', kind: 'prepare', ballot: 4 },
+      ]);
+    for (const end of ['trace == \n', '    >>'])
+      expect(() => fromTlcConsole(saved.slice(0, saved.indexOf(end)), 'MC.tla')).toThrow(
+        expect.objectContaining({
+          hint: expect.stringContaining('console output') as string,
+        }) as Error,
+      );
+  });
+
   it("reads the first counterexample in TLC's -tool output", () => {
     const frame = (code: string, body: string): string =>
       `@!@!@STARTMSG ${code}:4 @!@!@\n${body}\n@!@!@ENDMSG ${code} @!@!@\n`;

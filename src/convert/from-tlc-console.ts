@@ -1,6 +1,6 @@
 /**
- * Imports a counterexample from TLC's console output. TLC versions without -dumpTrace, such as
- * 1.7.4, have no other output format for counterexamples.
+ * Imports a counterexample from TLC's console output, which is all that TLC 1.7.4 writes, or from
+ * the module `*_TTrace_*.tla`, which later versions save.
  */
 
 import { traceError } from '../trace/parse/errors.js';
@@ -15,13 +15,16 @@ const STATE_HEADING = /^(?:State |@!@!@STARTMSG 2217:\d+ @!@!@\n)(\d+): (.*)$/gm
 const STATE_END = /\n\n|\n@!@!@/g;
 /** The headings that end a counterexample to a liveness property. No variables follow them. */
 const LOOP_HEADING = /^(?:Stuttering|Back to state)/;
+const SAVED_MODULE = /^-{4,} MODULE \S+_TTrace_\d+ /m;
+/** The saved module also has a definition in a comment, which reads a binary file. */
+const SAVED_STATES = /^trace ==/m;
 
 /**
  * Returns true if the text is output of TLC. The banner counts too, because the progress messages
  * of a long run can precede the first state by more than the text that format detection reads.
  */
 export const isTlcConsoleOutput = (text: string): boolean =>
-  /^(?:State 1: |@!@!@STARTMSG \d+:\d+ @!@!@|TLC2 Version )/m.test(text);
+  /^(?:State 1: |@!@!@STARTMSG \d+:\d+ @!@!@|TLC2 Version )/m.test(text) || SAVED_MODULE.test(text);
 
 const TOKEN =
   /\s*(<<|>>|\|->|:>|@@|\/\\|\.\.|[[\](){},=]|"(?:[^"\\\p{Cc}]|\\["\\tnfr])*"|-?\d+(?!\w)|[\w!]+)/uy;
@@ -55,6 +58,24 @@ export class TlaValueParser {
     return variables;
   }
 
+  /** Parses a sequence of records in parentheses, and ignores the text after it. */
+  parseStates(): Record<string, unknown>[] {
+    this.expect('<<');
+    return this.parseList('>>', () => {
+      this.expect('(');
+      this.expect('[');
+      const state = this.parseFields();
+      this.expect(')');
+      return state;
+    });
+  }
+
+  private parseFields(): Record<string, unknown> {
+    return Object.fromEntries(
+      this.parseList(']', () => this.parsePair('|->', () => this.nextToken())),
+    );
+  }
+
   private parseValue(): unknown {
     const token = this.nextToken();
     switch (token) {
@@ -63,9 +84,7 @@ export class TlaValueParser {
       case '<<':
         return { '#tup': this.parseList('>>', () => this.parseValue()) };
       case '[':
-        return Object.fromEntries(
-          this.parseList(']', () => this.parsePair('|->', () => this.nextToken())),
-        );
+        return this.parseFields();
       case '(':
         return {
           '#map': this.parseList(')', () => this.parsePair(':>', () => this.parseValue()), '@@'),
@@ -124,15 +143,26 @@ export class TlaValueParser {
   }
 }
 
-/**
- * Converts TLC's console output to a trace. Throws TraceSchemaError BAD_VALUE for a truncated or
- * malformed state, and the errors of from-states.ts.
- */
-export function fromTlcConsole(
-  text: string,
-  file: string,
-  options: ImportOptions = {},
-): ImportedTrace {
+type Counterexample = Pick<Parameters<typeof traceOfStates>[0], 'states' | 'hasLaterRuns'>;
+
+const createParser = (text: string, file: string, field: string): TlaValueParser =>
+  new TlaValueParser(text, (unexpectedText) =>
+    traceError(
+      'BAD_VALUE',
+      { file, field },
+      {
+        expected: 'variables and their values, as TLC prints them',
+        got: unexpectedText === '' ? 'the end of the state' : showText(unexpectedText.trim()),
+        hint: 'provide the complete console output of TLC. TLC 1.8 or later can also write JSON with -dumpTrace json FILE',
+      },
+    ),
+  );
+
+const readSavedModule = (text: string, file: string): Counterexample => ({
+  states: createParser(text.split(SAVED_STATES)[1] ?? '', file, 'trace').parseStates(),
+});
+
+function readConsoleOutput(text: string, file: string): Counterexample {
   const headings = [...text.replaceAll('\r\n', '\n').matchAll(STATE_HEADING)].filter(
     ({ 2: action }) => !LOOP_HEADING.test(action!),
   );
@@ -153,27 +183,28 @@ export function fromTlcConsole(
     .map(({ 0: heading, 1: stateNumber, index, input }) => {
       const start = index + heading.length;
       STATE_END.lastIndex = start;
-      const createError = (unexpectedText: string): Error =>
-        traceError(
-          'BAD_VALUE',
-          { file, field: `state ${stateNumber}` },
-          {
-            expected: 'variables and their values, as TLC prints them',
-            got: unexpectedText === '' ? 'the end of the state' : showText(unexpectedText.trim()),
-            hint: 'provide the complete output of TLC. TLC 1.8 or later can also write JSON with -dumpTrace json FILE',
-          },
-        );
       const stateText = input.slice(start, STATE_END.exec(input)?.index);
-      return new TlaValueParser(stateText, createError).parseVariables();
+      return createParser(stateText, file, `state ${stateNumber}`).parseVariables();
     });
+  return { states, hasLaterRuns: secondStart >= 0 };
+}
+
+/**
+ * Converts TLC's console output or saved module to a trace. Throws TraceSchemaError BAD_VALUE for a
+ * truncated or malformed state, and the errors of from-states.ts.
+ */
+export function fromTlcConsole(
+  text: string,
+  file: string,
+  options: ImportOptions = {},
+): ImportedTrace {
   return traceOfStates(
     {
       file,
       implementation: 'a run of TLC',
-      states,
+      ...(SAVED_MODULE.test(text) ? readSavedModule : readConsoleOutput)(text, file),
       jsonPathOfState: (index) => `state ${index + 1}`,
       isViolation: true,
-      hasLaterRuns: secondStart >= 0,
     },
     options,
   );
