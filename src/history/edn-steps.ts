@@ -35,12 +35,16 @@ const STEP_TYPES: readonly StepType[] = ['invoke', 'ok', 'fail', 'info'];
 export const stepTypeOf = (name: string): StepType | undefined =>
   STEP_TYPES.find((type) => type === name);
 
+/** `Date.parse` drops the fraction of a millisecond. */
+const parseTime = (text: string): number =>
+  Date.parse(text) + Number(`0.${/\.\d{3}(\d+)/.exec(text)?.[1] ?? 0}`);
+
 /** Reads a number or an ISO 8601 time. Jepsen writes -1 for an unknown index or time. */
 function stampOf(value: unknown): Stamp | undefined {
   if (typeof value === 'number') return value < 0 ? undefined : value;
   if (typeof value !== 'string') return undefined;
   if (/^\d{1,30}$/.test(value)) return BigInt(value);
-  const stamp = /^\d{4}-\d\d-\d\d[T ]/.test(value) ? Date.parse(value) : Number(value || NaN);
+  const stamp = /^\d{4}-\d\d-\d\d[T ]/.test(value) ? parseTime(value) : Number(value || NaN);
   return stamp >= 0 ? stamp : undefined;
 }
 

@@ -37,6 +37,7 @@ const STAMPS: readonly ((index: number) => Entry)[] = [
   (index) => ({ index, time: -1 }),
   (index) => ({ time: `170000000000000000${index}` }),
   (index) => ({ time: `2024-01-01T00:00:0${index}Z` }),
+  (index) => ({ time: `2024-01-01T00:00:00.00000${index}Z` }),
 ];
 
 async function verdictOf(text: string): Promise<string> {
