@@ -8,9 +8,26 @@ import type { MapFile } from '../../trace/wire/wire.js';
  */
 type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 
-const DIGIT_RUNS = /[0-9]+/g;
+/** A hyphen after a word, number or closing bracket joins two parts, as in `2-1`. */
+const INTEGERS = /(?:(?<![\p{L}\p{N})\]}>])-)?[0-9]+/gu;
+/** The decimals of a time of day or of a Unix time. Any other dot joins two parts, as in `2.10`. */
+const SECOND_FRACTIONS = /(?<=\d\d:\d\d:\d\d[.,]|(?<!\d)1\d{9}\.)\d+/g;
+const FRACTION_DIGITS = 20;
+const ZONED_TIME = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+)? ?([+-]\d\d:?\d\d)/;
 const TIME_UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
-const numbersIn = (text: string): readonly bigint[] => (text.match(DIGIT_RUNS) ?? []).map(BigInt);
+
+function numbersIn(text: string): readonly bigint[] {
+  const padded = text.replace(SECOND_FRACTIONS, (digits) => digits.padEnd(FRACTION_DIGITS, '0'));
+  return (padded.match(INTEGERS) ?? []).map(BigInt);
+}
+
+const inUtc = (moment: string): string =>
+  moment.replace(ZONED_TIME, (whole, time: string, fraction: string | undefined, zone: string) => {
+    const date = new Date(time + zone);
+    return Number.isNaN(date.getTime())
+      ? whole
+      : date.toISOString().slice(0, 19) + (fraction ?? '');
+  });
 
 /**
  * For each ballot order, a function that converts a ballot to a list of numbers. Ballots are sorted
@@ -20,7 +37,7 @@ const SORT_KEY_BY_ORDER: Readonly<Record<NameOrder, (ballot: string) => readonly
   integer: (ballot) => [BigInt(ballot)],
   numbers: numbersIn,
   timeuuid: timeUuidSortKey,
-  moments: (text) => (TIME_UUID.test(text) ? timeUuidSortKey(text) : numbersIn(text)),
+  moments: (text) => (TIME_UUID.test(text) ? timeUuidSortKey(text) : numbersIn(inUtc(text))),
 };
 
 /**
@@ -49,18 +66,20 @@ export function sortBallotNames(ballots: Iterable<string>, order: NameOrder): st
 
 /** Returns a string that sorts as text the way `moment` sorts in the order `moments`. */
 export function momentSortKey(moment: string): string {
-  // A longer number is greater, so each number starts with its length.
+  // A longer number is greater, so each number starts with its length. A negative number is
+  // written as its complement.
   const numbers = SORT_KEY_BY_ORDER.moments(moment).map((number) => {
     const digits = String(number);
-    return String(digits.length).padStart(5, '0') + digits;
+    if (number >= 0n) return String(digits.length).padStart(5, '0') + digits;
+    return `-${99_999 - digits.length}${10n ** BigInt(digits.length) + number}`;
   });
   return `${numbers.join('')} ${moment}`;
 }
 
 function compareSortKeys(keyA: readonly bigint[], keyB: readonly bigint[]): number {
-  for (let index = 0; index < Math.max(keyA.length, keyB.length); index++) {
-    const [a = -1n, b = -1n] = [keyA[index], keyB[index]];
+  for (let index = 0; index < Math.min(keyA.length, keyB.length); index++) {
+    const [a, b] = [keyA[index]!, keyB[index]!];
     if (a !== b) return a < b ? -1 : 1;
   }
-  return 0;
+  return keyA.length - keyB.length;
 }

@@ -32,6 +32,16 @@ interface NumericFields {
 const isAbsentOrInteger = (text: string | undefined): boolean =>
   text === undefined || /^[0-9]+$/.test(text);
 
+const hintForPlaceholder = (text: string, field: string): string =>
+  `If ${showJson(text)} means "no ${field}", match such lines with an earlier rule that omits the vote or event.`;
+
+const hintForBallot = (ballot: string): string =>
+  (ballot.startsWith('-') ? `${hintForPlaceholder(ballot, 'ballot')} Otherwise, set` : 'Set') +
+  ' "ballots: numbers" in the map to order ballots by the signed integers in them, from left to right.' +
+  (/[0-9][.eE][-+]?[0-9]/.test(ballot)
+    ? ' That puts 1.10 after 1.9, so log a floating-point ballot as an integer, in a smaller unit.'
+    : '');
+
 /**
  * Throws a TraceError if a slot or log length is not an integer, or if the map requires integer
  * ballots and a ballot is not an integer.
@@ -57,11 +67,9 @@ export function validateMappedEvent(
       'BAD_VALUE',
       { ...position, field: 'ballot' },
       {
-        expected: `an integer in the ${kind} event`,
+        expected: `a non-negative integer in the ${kind} event`,
         got: showJson(invalidBallot),
-        hint:
-          'Capture only the number, or set "ballots: numbers" in the map to order ' +
-          'ballots by the numbers in them, from left to right.',
+        hint: hintForBallot(invalidBallot),
       },
     );
   const invalidSlot = [
@@ -77,11 +85,12 @@ export function validateMappedEvent(
       'BAD_VALUE',
       { ...position, field: 'slot' },
       {
-        expected: `an integer in the ${kind} event`,
+        expected: `a non-negative integer in the ${kind} event`,
         got: showJson(invalidSlot),
-        hint:
-          'Capture only the number, as in %{int:slot}. For single-decree Paxos, use the ' +
-          'profile synod, and set "trace" if each key has its own decision.',
+        hint: invalidSlot.startsWith('-')
+          ? hintForPlaceholder(invalidSlot, 'slot')
+          : 'Capture only the number, as in %{int:slot}. For single-decree Paxos, use the ' +
+            'profile synod, and set "trace" if each key has its own decision.',
       },
     );
 }
