@@ -64,9 +64,12 @@ describe('driver protocol', () => {
       ADAPTER_FLOOD: true,
       ADAPTER_INVALID_ANSWER: true,
       ADAPTER_ERROR: true,
+      PROGRAM_UNSUPPORTED: true,
     };
     expect(
-      [...specification.matchAll(/^\| `(ADAPTER_\w+)`/gm)].map(([, code]) => code).sort(),
+      [...specification.matchAll(/^\| `((?:ADAPTER|PROGRAM)_\w+)`/gm)]
+        .map(([, code]) => code)
+        .sort(),
     ).toEqual(Object.keys(codes).sort());
   });
 

@@ -198,7 +198,7 @@ describe.runIf(canRunPrograms)('a Python program', () => {
   });
 
   test.each([
-    ['async = True', /Python 3\.6 or earlier.*replace the old name/],
+    ['async = True', /Python 3\.6 or earlier.*replace the old name/] as const,
     ...(isPythonBefore(3, 12)
       ? []
       : ([

@@ -177,10 +177,12 @@ test('a history ends with its failure, wherever shrinking stops', async () => {
       let copy: unknown = null;
       return {
         deliver: (value) => void (copy = value),
-        propose: (value, { does, op }) =>
-          does === 'read'
+        propose(value, operation) {
+          const { does, op } = operation!;
+          return does === 'read'
             ? { events: [{ kind: 'returned', op, value: copy }] }
-            : { out: [{ to: 'n2', message: value }], events: [{ kind: 'returned', op }] },
+            : { out: [{ to: 'n2', message: value }], events: [{ kind: 'returned', op }] };
+        },
       };
     },
   });
