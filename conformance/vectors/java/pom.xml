@@ -45,7 +45,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
       </plugin>
-      <!-- Checkstyle and google-java-format are the newest releases that run on Java 17. -->
+      <!-- This is the newest Checkstyle that runs on Java 17. -->
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
@@ -69,7 +69,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
           </java>
         </configuration>
