@@ -26,7 +26,7 @@ type Adapter func(input []byte) ([]Message, error)
 
 // Result describes one case, or a group that violates the rule "progress", which has no step.
 type Result struct {
-	ID, Status     string // Status is "completed", "ended", "skipped" or "failed".
+	ID, Status     string // Status is "completed", "ended", "skipped", "failed" or "aborted".
 	Rule, StepName string
 	Step           int
 	Message        Message
@@ -37,15 +37,15 @@ type Result struct {
 func Replay(t *testing.T, file *File, start func(Init) Adapter, abilities []string) {
 	t.Helper()
 	results, err := Run(file, start, abilities)
-	if err != nil {
-		t.Fatal(err)
-	}
 	counts := map[string]int{}
 	for _, result := range results {
 		counts[result.Status]++
 	}
 	for _, failure := range firstOfEachRule(results) {
 		t.Error(failure.Text)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 	t.Logf("%s: %d completed, %d ended, %d skipped, %d failed",
 		file.ID, counts["completed"], counts["ended"], counts["skipped"], counts["failed"])
@@ -79,6 +79,7 @@ func ReportSkips(t *testing.T, files []*File, abilities []string) {
 }
 
 // Run replays a file. It calls start once per case, for a new instance with empty storage.
+// After a panic or an adapter's error, it returns the results so far and an error with the steps.
 func Run(file *File, start func(Init) Adapter, abilities []string) (results []Result, err error) {
 	outputNames := map[string]string{}
 	for name, output := range file.Outputs {
@@ -92,7 +93,7 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 			c.result = Result{ID: groupID + "/" + steps, Status: "skipped"}
 			if len(group.skipReasons(abilities)) == 0 {
 				if err := c.run(start, strings.Split(steps, " ")); err != nil {
-					return nil, err
+					return append(results, c.result), err
 				}
 			}
 			if c.result.Status == "ended" {
@@ -133,19 +134,29 @@ type historyEntry struct {
 }
 
 func (c *testCase) run(start func(Init) Adapter, steps []string) (err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			r := c.result
-			err = fmt.Errorf("%s, step %d (%s): %v\n%s", r.ID, r.Step, r.StepName, cause, debug.Stack())
+	id, place := c.result.ID, "starting the node"
+	abortOnPanic := func() {
+		if cause := recover(); cause != nil && err == nil {
+			what := fmt.Sprintf("%s aborted the file: %v", place, cause)
+			err = fmt.Errorf("%s\n%s", c.describe(id, "", what), debug.Stack())
+			if c.result.Status != "failed" {
+				c.result.Status = "aborted"
+			}
 		}
-	}()
+	}
 	config := decode[Init](encode(c.Init))
 	c.closeNode = func() {}
 	config.closeNode = &c.closeNode
-	defer func() { c.closeNode() }()
+	defer func() {
+		defer abortOnPanic()
+		place = "closing the node"
+		c.closeNode()
+	}()
+	defer abortOnPanic()
 	c.adapter = start(config)
 	for index, name := range steps {
 		c.result.Step, c.result.StepName = index+1, name
+		place = "step " + strconv.Itoa(index+1)
 		if !c.step(name, fmt.Sprintf("%d. ", index+1)) {
 			if r := &c.result; r.Status == "failed" {
 				r.Text = c.describe(r.ID, r.Rule, fmt.Sprintf("step %d %s", r.Step, c.detail))
@@ -180,6 +191,7 @@ func (c *testCase) give(name, label string) bool {
 		c.history = append(c.history, historyEntry{label: label + "too late to deliver: ", name: name})
 		return true
 	}
+	c.history = append(c.history, historyEntry{label: label, name: name})
 	c.see(name, entry.Facts)
 	if entry.Input["command"] == "restart" {
 		c.closeNode()
@@ -188,7 +200,7 @@ func (c *testCase) give(name, label string) bool {
 	// The round trip through JSON turns the adapter's own types into plain values.
 	messages := decode[[]Message](encode(sent))
 	slices.SortStableFunc(messages, func(a, b Message) int { return strings.Compare(a.kind(), b.kind()) })
-	c.history = append(c.history, historyEntry{label, name, true, messages})
+	c.history[len(c.history)-1] = historyEntry{label, name, true, messages}
 	if len(entry.Outcomes) > 0 {
 		return c.checkOutcomes(messages, entry.Outcomes)
 	}
@@ -405,7 +417,10 @@ func (c *testCase) describe(id, rule, what string) string {
 			lines, previous, count = append(lines, line), line, 1
 		}
 	}
-	return strings.Join(append(lines, what, fmt.Sprintf("[%s] %s", rule, c.Rules[rule])), "\n  ")
+	if rule != "" {
+		what += fmt.Sprintf("\n  [%s] %s", rule, c.Rules[rule])
+	}
+	return strings.Join(append(lines, what), "\n  ")
 }
 
 // describeMismatch lists the messages that were sent and those of each allowed outcome, one on each line.

@@ -150,15 +150,52 @@ func TestRunnerNamesAMissingField(t *testing.T) {
 	}
 }
 
-func TestRunnerReportsAnAdapterErrorWithItsCaseAndStep(t *testing.T) {
-	want := regexp.MustCompile(`^small/.*, step 1 .*disk full`)
-	for _, adapter := range []Adapter{
-		func([]byte) ([]Message, error) { return nil, errors.New("disk full") },
-		func([]byte) ([]Message, error) { panic("disk full") },
+type unreadable func()
+
+func (read unreadable) MarshalJSON() ([]byte, error) {
+	read()
+	return []byte("3"), nil
+}
+
+func TestRunnerAbortsTheFileWithItsSteps(t *testing.T) {
+	for place, steps := range map[string]string{
+		"start":   "a2:V$1x@1\n  starting the node",
+		"deliver": "\n  3. a1:P$1\n  step 3",
+		"error":   "\n  3. a1:P$1\n  step 3",
+		"restart": "\n  4. a2:P$1 -> no answer\n  5. X\n  step 5",
+		"getter":  "\n  1. Rx\n  step 1",
+		"close":   "\n  5. ?$1v\n  closing the node",
 	} {
-		_, err := Run(must(Load(fixturePath("small.json"))), func(Init) Adapter { return adapter }, nil)
-		if err == nil || !want.MatchString(err.Error()) {
-			t.Errorf("got the error %v", err)
+		hasPanicked := false
+		reach := func(here string) {
+			if hasPanicked {
+				panic("a later panic")
+			}
+			if hasPanicked = here == place; hasPanicked {
+				panic("disk full")
+			}
+		}
+		start := func(config Init) Adapter {
+			config.OnCloseNode(func() { reach("close") })
+			reach("start")
+			return func(data []byte) ([]Message, error) {
+				command := decode[struct{ Command string }](data).Command
+				reach(command)
+				if command == "propose" {
+					return []Message{{"kind": "prepare", "ballot": unreadable(func() { reach("getter") })}}, nil
+				}
+				if place == "error" {
+					return nil, errors.New("disk full")
+				}
+				return nil, nil
+			}
+		}
+		results, err := Run(must(Load(fixturePath("small.json"))), start, []string{"restart"})
+		if err == nil || !strings.Contains(err.Error(), steps+" aborted the file: disk full") {
+			t.Errorf("%s: got the error %v", place, err)
+		}
+		if place == "restart" && len(firstOfEachRule(results)) != 1 {
+			t.Errorf("the earlier failure is lost: %v", results)
 		}
 	}
 }

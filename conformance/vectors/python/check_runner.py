@@ -88,12 +88,43 @@ def test_names_a_missing_field(field: str, tmp_path: Path) -> None:
         load(path)
 
 
-def test_reports_an_exception_with_its_case_and_step() -> None:
-    def handle(_: Json) -> list[Json]:
-        raise OSError("disk full")
+@pytest.mark.parametrize("kind", [OSError, SystemExit, StopIteration, pytest.skip.Exception])
+@pytest.mark.parametrize(
+    ("place", "steps"),
+    [
+        ("start", "a2:V$1x@1\n  starting the node"),
+        ("deliver", "\n  3. a1:P$1\n  step 3"),
+        ("restart", "\n  4. a2:P$1 -> no answer\n  5. X\n  step 5"),
+        ("getter", "\n  1. Rx\n  step 1"),
+        ("close", "\n  5. ?$1v\n  closing the node"),
+    ],
+)
+def test_aborts_the_file_with_its_steps(place: str, steps: str, kind: type[BaseException]) -> None:
+    errors: list[BaseException] = []
 
-    with pytest.raises(RuntimeError, match=r"small/.*, step 1 .*disk full"):
-        list(run(load(SMALL), lambda _: handle, []))
+    def reach(here: str) -> None:
+        if errors or here == place:
+            errors.append(OSError("a later error") if errors else kind("disk full"))
+            raise errors[-1]
+
+    class Node:
+        def __init__(self, _: Json) -> None:
+            reach("start")
+
+        @property
+        def ballot(self) -> int:
+            reach("getter")
+            return 3
+
+        def __call__(self, step: Json) -> list[Json]:
+            reach(step["command"])
+            return [{"kind": "prepare", "ballot": self.ballot}] if "value" in step else []
+
+        def close_node(self) -> None:
+            reach("close")
+
+    with pytest.raises(RuntimeError, match=re.escape(f"{steps} aborted the file: ") + ".*full"):
+        list(run(load(SMALL), Node, ["restart"]))
 
 
 @pytest.mark.parametrize("raises", [False, True])

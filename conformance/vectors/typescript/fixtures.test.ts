@@ -96,9 +96,58 @@ it.each([
   expect(() => load(path)).toThrow(message);
 });
 
-it('does not count an exception in the adapter as a pass', async () => {
-  const adapter = () => Promise.reject(new Error('broken adapter'));
-  await expect(run(load(SMALL_FILE), () => adapter)).rejects.toThrow('broken adapter');
+const THROWN: [unknown, string][] = [
+  [new RangeError('disk full'), 'RangeError: disk full'],
+  ['disk full', "'disk full'"],
+  [undefined, 'undefined'],
+  [Object.assign(Object.create(null), { code: 28 }), '[Object: null prototype] { code: 28 }'],
+];
+
+it.each([
+  ['start', 'a2:V$1x@1\n  starting the node'],
+  ['deliver', '\n  3. a1:P$1\n  step 3'],
+  ['restart', '\n  4. a2:P$1 -> no answer\n  5. X\n  step 5'],
+  ['getter', '\n  1. Rx -> sends an unreadable message\n  step 1'],
+  ['close', '\n  5. ?$1v\n  closing the node'],
+])('aborts the file with its steps, whatever is thrown in: %s', async (place, steps) => {
+  for (const [thrown, words] of THROWN) {
+    let hasThrown = false;
+    const reach = (here: unknown): number => {
+      if (hasThrown) throw new Error('a later error');
+      hasThrown = here === place;
+      if (hasThrown) throw thrown;
+      return 3;
+    };
+    const prepare = {
+      kind: 'prepare',
+      get ballot() {
+        return reach('getter');
+      },
+    };
+    const adapter: Adapter = async ({ command }) => {
+      await Promise.resolve(reach(command));
+      return command === 'propose' ? [prepare] : [];
+    };
+    adapter.closeNode = () => reach('close');
+    const start = (): Adapter => {
+      reach('start');
+      return adapter;
+    };
+    const aborted = run(load(SMALL_FILE), start, ['restart']);
+    await expect(aborted).rejects.toThrow(`${steps} aborted the file: ${words}`);
+    if (place === 'restart') await expect(aborted).rejects.toThrow('[progress]');
+  }
+});
+
+it('yields to the event loop between slow cases', async () => {
+  let hasFired = false;
+  const start = (): Adapter => {
+    if (hasFired) throw new Error('fired');
+    setImmediate(() => (hasFired = true));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 110);
+    return () => [];
+  };
+  await expect(run(load(SMALL_FILE), start)).rejects.toThrow('fired');
 });
 
 it.each([false, true])(

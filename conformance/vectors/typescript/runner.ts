@@ -1,5 +1,9 @@
 /** Replays a paxos-vectors file (see paxos-vectors/vectors.md). It compares JSON and has no Paxos logic. */
 import { readFileSync } from 'node:fs';
+// Unlike their global namesakes, these imports are not replaced by a test's fake timers.
+import { performance } from 'node:perf_hooks';
+import { setImmediate } from 'node:timers/promises';
+import { inspect } from 'node:util';
 
 export type Message = Record<string, unknown>;
 export type Adapter = {
@@ -52,6 +56,9 @@ const MATCHED_REPLIES = 'matched-replies';
 /** The ability to check `outcomes`. It belongs to the runner, so the user need not declare it. */
 const CHOICES = 'choices';
 const MAX_ANSWER_LENGTH = 160;
+/** Vitest fails a run whose event loop is blocked for a minute. */
+const YIELD_INTERVAL_MS = 100;
+let lastYieldMs = 0;
 
 /** Reads a vector file. Throws if it is missing, malformed or newer than this runner. */
 export function load(path: string): VectorFile {
@@ -148,7 +155,7 @@ function partsOf(message: Message, { promiseSlots }: VectorFile): Message[] {
 class Case {
   readonly seen = new Set<string>();
   readonly own: number[] = [];
-  /** Each step and retry so far. A wait and an undelivered input have no `sent`. */
+  /** Each step and retry so far. A wait and an input that did not return have no `sent`. */
   readonly history: { label: string; name: string; sent?: Message[] }[] = [];
   readonly context: Context;
   readonly adapter: Adapter;
@@ -179,13 +186,15 @@ class Case {
       this.history.push({ label: `${label}too late to deliver: `, name });
       return undefined;
     }
+    const entry: Case['history'][number] = { label, name };
+    this.history.push(entry);
     for (const fact of [name, ...facts]) this.seen.add(fact);
     const fillBallot = file.ownBallots && this.fillBallot;
     const filledInput = JSON.parse(JSON.stringify(input), fillBallot) as Message;
     if (input.command === 'restart') await this.adapter.closeNode?.();
     const sent = [...(await this.adapter(filledInput))];
     sent.sort((a, b) => String(a.kind).localeCompare(String(b.kind), 'en'));
-    this.history.push({ label, name, sent });
+    entry.sent = sent;
     if (outcomes) return this.checkOutcomes(sent, outcomes);
     for (const message of sent)
       for (const part of partsOf(withHighestVotes(message), file)) {
@@ -280,8 +289,12 @@ function describeMessage({ kind, ...fields }: Message): string {
 
 function describeAnswer(sent: Message[]): string {
   if (sent.length === 0) return 'no answer';
-  const text = [...new Set(sent.map(describeMessage))].join('; ');
-  return `sends ${text.length > MAX_ANSWER_LENGTH ? `${text.slice(0, MAX_ANSWER_LENGTH)}...` : text}`;
+  try {
+    const text = [...new Set(sent.map(describeMessage))].join('; ');
+    return `sends ${text.length > MAX_ANSWER_LENGTH ? `${text.slice(0, MAX_ANSWER_LENGTH)}...` : text}`;
+  } catch {
+    return 'sends an unreadable message';
+  }
 }
 
 /** Lists the messages that were sent and those of each allowed outcome, one on each line. */
@@ -317,7 +330,10 @@ function skipReasons({ requires, unless = [] }: Group, abilities: readonly strin
     : requires.filter((name) => name !== CHOICES && !abilities.includes(name));
 }
 
-/** Runs every case. `start` returns a new implementation with empty storage. */
+/**
+ * Runs every case. `start` returns a new implementation with empty storage. If that throws, so does
+ * `run`, with the steps of the case and the failures so far.
+ */
 export async function run(
   file: VectorFile,
   start: (init: Message) => Adapter | Promise<Adapter>,
@@ -341,6 +357,30 @@ export async function run(
     }
     summary.completed++;
   }
+  async function startAndRunCase(id: string, steps: string[]): Promise<Case> {
+    let testCase: Case | undefined;
+    let abort: Error | undefined;
+    const describeAbort = (place: string, cause: unknown): Error => {
+      const what = `${place} aborted the file: ${cause instanceof Error ? String(cause) : inspect(cause)}`;
+      const text = [id, ...(testCase ? describeHistory(testCase) : []), what].join('\n  ');
+      const earlier = firstOfEachRule(summary.failures).map((failure) => failure.text);
+      return new Error([text, ...earlier].join('\n\n'), { cause });
+    };
+    try {
+      const adapter = await start(structuredClone(file.init));
+      testCase = new Case({ file, outputNames, abilities }, adapter);
+      await runCase(id, steps, testCase);
+    } catch (error) {
+      abort = describeAbort(testCase ? `step ${testCase.lastStep}` : 'starting the node', error);
+    }
+    try {
+      await testCase?.adapter.closeNode?.();
+    } catch (error) {
+      abort ??= describeAbort('closing the node', error);
+    }
+    if (abort) throw abort;
+    return testCase!;
+  }
   for (const group of file.groups) {
     const [id, endedBefore] = [`${file.id}/${group.id}`, summary.ended];
     if (skipReasons(group, abilities).length > 0) {
@@ -349,13 +389,11 @@ export async function run(
     }
     let furthest: Case | undefined;
     for (const line of group.cases) {
-      const adapter = await start(structuredClone(file.init));
-      const testCase = new Case({ file, outputNames, abilities }, adapter);
-      try {
-        await runCase(`${id}/${line}`, line.split(' '), testCase);
-      } finally {
-        await adapter.closeNode?.();
+      if (performance.now() - lastYieldMs > YIELD_INTERVAL_MS) {
+        await setImmediate();
+        lastYieldMs = performance.now();
       }
+      const testCase = await startAndRunCase(`${id}/${line}`, line.split(' '));
       if (testCase.lastStep > (furthest?.lastStep ?? 0)) furthest = testCase;
     }
     if (group.progress && furthest && summary.ended - endedBefore === group.cases.length)

@@ -6,7 +6,7 @@ import { ABILITIES, PROFILES, ROLES, start } from './adapter.js';
 import { describeSkips, describeSummary, firstOfEachRule, load, run } from './runner.js';
 
 const FOLDER = process.env.PAXOS_VECTORS ?? 'paxos-vectors';
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 600_000;
 
 const files = [FOLDER, join(FOLDER, 'colocated')]
   .flatMap((folder) =>

@@ -132,21 +132,63 @@ fn refuses_a_misspelled_ability() {
     assert_eq!(describe_skips(&files, &["restrat"]), Err(expected.into()));
 }
 
+/// Panics in one place. After that, it panics again when it is dropped.
+struct Fragile {
+    place: &'static str,
+    is_broken: bool,
+}
+
+impl Fragile {
+    fn reach(&mut self, here: &str) {
+        self.is_broken = here == self.place;
+        assert!(!self.is_broken, "disk full in {}", here);
+    }
+}
+
+impl Drop for Fragile {
+    fn drop(&mut self) {
+        assert!(!self.is_broken, "a later panic");
+        self.reach("close");
+    }
+}
+
 #[test]
-#[should_panic(expected = "occurred in the case small/")]
-fn names_the_case_in_which_the_adapter_panics() {
-    replay(&expected_runs()[0], |_| Box::new(|_| panic!("disk full")));
+fn a_panic_aborts_the_file_with_its_steps() {
+    let file = load(&fixture("small.json")).unwrap();
+    for (place, steps, count) in [
+        ("start", "a2:V$1x@1\n  starting the node", 1),
+        ("deliver", "\n  3. a1:P$1\n  step 3", 1),
+        ("restart", " -> no answer\n  5. X\n  step 5", 2),
+        ("close", "\n  5. ?$1v\n  closing the node", 1),
+    ] {
+        let start = |_: &Value| -> Adapter {
+            assert!(place != "start", "disk full in start");
+            let is_broken = false;
+            let mut node = Fragile { place, is_broken };
+            Box::new(move |input| {
+                node.reach(text(&input["command"]));
+                let prepare = |_| json!({"kind": "prepare", "ballot": 3});
+                input.get("value").map(prepare).into_iter().collect()
+            })
+        };
+        let failures = runner::run(&file, start, &["restart"]).failures;
+        assert_eq!(failures.len(), count);
+        let report = failures[count - 1].to_string();
+        let end = format!("{steps} aborted the file: disk full in {place}");
+        assert!(report.ends_with(&end), "{}", report);
+    }
 }
 
 #[test]
 fn drops_each_adapter_before_the_next_one_starts() {
     for run in expected_runs() {
         let script = Rc::new(run["script"].clone());
-        replay(&run, |_| {
+        let summary = replay(&run, |_| {
             assert_eq!(Rc::strong_count(&script), 1);
             let held = Rc::clone(&script);
             Box::new(move |input| scripted_adapter(Value::clone(&held))(input))
         });
+        assert!(summary.failures.iter().all(|each| each.rule != "panic"));
         assert_eq!(Rc::strong_count(&script), 1);
     }
 }

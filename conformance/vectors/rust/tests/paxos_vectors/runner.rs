@@ -10,6 +10,8 @@ use std::fmt;
 use std::panic::{catch_unwind, AssertUnwindSafe};
 
 const MAX_ANSWER_LENGTH: usize = 160;
+/// Stands in the place of a rule in the failure that reports a panic.
+const PANIC: &str = "panic";
 
 /// Gives one input to the implementation, and returns the messages that it sends.
 /// The runner drops it after its case, so implement `Drop` for a node that must be closed.
@@ -44,6 +46,7 @@ pub struct Failure {
 }
 
 /// Runs every case of a loaded file. `start` returns a new implementation with empty storage.
+/// A panic aborts the file, and becomes its last failure.
 pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) -> Summary {
     let outputs = fields(&file["outputs"]);
     let name_by_key = outputs.map(|(name, output)| (key_of(&output["message"]), name));
@@ -61,14 +64,28 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
             file,
             name_by_key,
             drops_late_replies: abilities.contains(&MATCHED_REPLIES),
-            adapter: start(&file["init"]),
+            adapter: Box::new(|_| Vec::new()),
             seen: HashSet::new(),
             own: Vec::new(),
             history: Vec::new(),
         };
-        let mut steps = (1..).zip(str::split(line, ' '));
-        let stop = steps.find_map(|(step, name)| Some((step, replay.step(step, name).err()?)));
-        (replay, stop)
+        let (mut step, mut stop) = (0, None);
+        let outcome = catch_panic(|| {
+            replay.adapter = start(&file["init"]);
+            stop = str::split(line, ' ').find_map(|name| {
+                step += 1;
+                Some((step, replay.step(step, name).err()?))
+            });
+        });
+        // Dropping the node only now keeps a second panic from aborting the process.
+        let closing = catch_panic(|| replay.adapter = Box::new(|_| Vec::new()));
+        let abort = match (outcome, closing) {
+            (Err(cause), _) if step == 0 => Some((0, "starting the node ", cause)),
+            (Err(cause), _) => Some((step, "", cause)),
+            (_, Err(cause)) => Some((0, "closing the node ", cause)),
+            _ => None,
+        };
+        (replay, stop, abort)
     };
     let mut summary = Summary::default();
     for group in items(&file["groups"]) {
@@ -81,9 +98,9 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
         let (mut furthest_step, mut furthest_history) = (0, None);
         for line in texts(&group["cases"]) {
             let id = format!("{group_id}/{line}");
-            let (replay, stop) = catch_unwind(AssertUnwindSafe(|| run_case(line)))
-                .unwrap_or_else(|_| panic!("the panic above occurred in the case {}", id));
+            let (replay, stop, abort) = run_case(line);
             match stop {
+                None if abort.is_some() => {}
                 None => summary.completed += 1,
                 Some((step, Stop::Ended)) => {
                     summary.ended += 1;
@@ -92,9 +109,15 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
                     }
                 }
                 Some((step, Stop::Failed(rule, detail))) => {
-                    let failure = failure(id, step, rule, detail, replay.describe());
+                    let failure = failure(id.clone(), step, rule, detail, replay.describe());
                     summary.failures.push(failure);
                 }
+            }
+            if let Some((step, place, cause)) = abort {
+                let detail = format!("{place}aborted the file: {cause}");
+                let failure = failure(id, step, PANIC, detail, replay.describe());
+                summary.failures.push(failure);
+                return summary;
             }
         }
         let is_stuck = group["progress"] == true && summary.ended - ended_before == case_count;
@@ -105,6 +128,15 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
         }
     }
     summary
+}
+
+/// Returns the message of a panic as an error.
+fn catch_panic(action: impl FnOnce()) -> Result<(), String> {
+    catch_unwind(AssertUnwindSafe(action)).map_err(|payload| {
+        let literal = payload.downcast_ref::<&str>().map(|text| text.to_string());
+        let message = literal.or_else(|| payload.downcast_ref::<String>().cloned());
+        message.unwrap_or_else(|| "a panic without a message".into())
+    })
 }
 
 /// Why a case stops early. A failure carries the violated rule and what was sent, in words.
@@ -148,6 +180,7 @@ impl<'a> Replay<'a> {
                 .push((label + "too late to deliver: ", name, None));
             return Ok(());
         }
+        self.history.push((label, name, None));
         self.seen.insert(name);
         self.seen.extend(texts(&entry["facts"]));
         let input = self.with_own_ballots(&entry["input"]);
@@ -160,7 +193,7 @@ impl<'a> Replay<'a> {
                 parts.try_for_each(|part| self.check(part, sent))
             }),
         };
-        self.history.push((label, name, Some(messages)));
+        self.history.last_mut().expect("this step").2 = Some(messages);
         result
     }
 
@@ -437,11 +470,17 @@ impl fmt::Display for Summary {
 
 impl fmt::Display for Failure {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        writeln!(out, "{}\n  {}", self.id, self.history.join("\n  "))?;
-        match self.step {
-            0 => writeln!(out, "  {}", self.detail)?,
-            step => writeln!(out, "  step {step} {}", self.detail)?,
+        write!(out, "{}", self.id)?;
+        for line in &self.history {
+            write!(out, "\n  {line}")?;
         }
-        write!(out, "  [{}] {}", self.rule, self.sentence)
+        match self.step {
+            0 => write!(out, "\n  {}", self.detail)?,
+            step => write!(out, "\n  step {step} {}", self.detail)?,
+        }
+        match self.rule.as_str() {
+            PANIC => Ok(()),
+            rule => write!(out, "\n  [{rule}] {}", self.sentence),
+        }
     }
 }

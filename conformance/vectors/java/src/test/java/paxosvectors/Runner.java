@@ -79,6 +79,7 @@ final class Runner {
   private final List<Long> own = new ArrayList<>();
   private final List<Event> history = new ArrayList<>();
   private final boolean dropsLateReplies;
+  private String place;
 
   private Runner(VectorFile file, Set<String> abilities) {
     dropsLateReplies = abilities.contains(VectorFile.MATCHED_REPLIES);
@@ -106,19 +107,26 @@ final class Runner {
     String furthestHistory = "";
     for (String line : group.cases()) {
       String id = groupId + "/" + line;
+      history.clear();
+      place = "starting the node";
       try {
         Node node = starter.start(table.init().deepCopy());
-        try {
+        // Unlike a finally block, this keeps the first error if closing fails too.
+        AutoCloseable closer = node::closeNode;
+        try (closer) {
           int lastStep = runCase(id, VectorFile.stepsOf(line), node);
           if (lastStep > furthestStep) {
             furthestStep = lastStep;
             furthestHistory = describeHistory();
           }
-        } finally {
-          node.closeNode();
+          place = "closing the node";
         }
-      } catch (Exception | AssertionError error) {
-        throw new IllegalStateException("error in the case " + id + ": " + error, error);
+      } catch (Throwable error) {
+        String text = id + "\n  " + describeHistory() + place + " aborted the file: " + error;
+        for (Failure failure : summary.firstOfEachRule()) {
+          text += "\n\n" + failure.text();
+        }
+        throw new IllegalStateException(text, error);
       }
     }
     if (group.progress() && summary.ended - endedBefore == group.cases().size()) {
@@ -130,10 +138,10 @@ final class Runner {
   private int runCase(String id, List<String> steps, Node node) throws Exception {
     seen.clear();
     own.clear();
-    history.clear();
     for (int step = 1; step <= steps.size(); step++) {
       String name = steps.get(step - 1);
       String label = step + ". ";
+      place = "step " + step;
       Stop stop =
           table.waits().containsKey(name) ? await(name, label, node) : give(name, label, node);
       if (stop == ENDED) {
@@ -175,6 +183,7 @@ final class Runner {
       history.add(new Event(label + "too late to deliver: ", name, null));
       return null;
     }
+    history.add(new Event(label, name, null));
     seen.add(name);
     seen.addAll(input.facts());
     if (input.input().path("command").asText().equals("restart")) {
@@ -182,7 +191,7 @@ final class Runner {
     }
     List<JsonNode> messages = new ArrayList<>(node.handle(withOwnBallots(input.input())));
     messages.sort(Comparator.comparing(message -> message.path("kind").asText()));
-    history.add(new Event(label, name, messages));
+    history.set(history.size() - 1, new Event(label, name, messages));
     if (!input.outcomes().isEmpty()) {
       return checkOutcomes(messages, input.outcomes());
     }
@@ -401,7 +410,11 @@ final class Runner {
 
   private static String describeAnswer(List<JsonNode> sent) {
     Set<String> texts = new LinkedHashSet<>();
-    sent.forEach(message -> texts.add(describeMessage(message)));
+    try {
+      sent.forEach(message -> texts.add(describeMessage(message)));
+    } catch (RuntimeException | Error error) {
+      texts.add("an unreadable message");
+    }
     String text = String.join("; ", texts);
     if (text.length() > MAX_ANSWER_LENGTH) {
       text = text.substring(0, MAX_ANSWER_LENGTH) + "...";

@@ -104,18 +104,80 @@ class RunnerTest {
         "Unknown ability \"restrat\". Use: matched-replies, restart, retry", error.getMessage());
   }
 
+  /** Throws in one place, and after that in every place. */
+  private static final class FragileNode implements Runner.Node {
+    private final String place;
+    private final Throwable cause;
+    private boolean isBroken;
+
+    FragileNode(String place, Throwable cause) throws Exception {
+      this.place = place;
+      this.cause = cause;
+      reach("start");
+    }
+
+    private void reach(String here) throws Exception {
+      assertFalse(isBroken, "a later error");
+      isBroken = here.equals(place);
+      if (isBroken && cause instanceof Error error) {
+        throw error;
+      } else if (isBroken) {
+        throw (Exception) cause;
+      }
+    }
+
+    @Override
+    public List<JsonNode> handle(JsonNode input) throws Exception {
+      reach(input.get("command").asText());
+      ObjectNode prepare = JSON.createObjectNode().put("kind", "prepare").put("ballot", 3);
+      return input.has("value") ? List.of(prepare) : List.of();
+    }
+
+    @Override
+    public void closeNode() throws Exception {
+      reach("close");
+    }
+  }
+
   @Test
-  void namesTheCaseInWhichTheAdapterThrows() throws IOException {
+  void abortsTheFileWithItsSteps() throws IOException {
     VectorFile file = VectorFile.load(FIXTURES.resolve("small.json"));
-    IOException cause = new IOException("disk full");
-    Runner.Node node =
-        input -> {
-          throw cause;
-        };
+    Map<String, String> stepsByPlace =
+        Map.of(
+            "start", "a2:V$1x@1\n  starting the node",
+            "deliver", "\n  3. a1:P$1\n  step 3",
+            "restart", "\n  4. a2:P$1 -> no answer\n  5. X\n  step 5",
+            "close", "\n  5. ?$1v\n  closing the node");
+    for (Throwable cause :
+        List.of(new IOException("disk full"), new AssertionError(1), new StackOverflowError())) {
+      for (String place : stepsByPlace.keySet()) {
+        Runner.Starter starter = init -> new FragileNode(place, cause);
+        Exception error =
+            assertThrows(
+                IllegalStateException.class, () -> Runner.run(file, starter, Set.of("restart")));
+        String text = error.getMessage();
+        assertTrue(text.contains(stepsByPlace.get(place) + " aborted the file: " + cause), text);
+        assertEquals(place.equals("restart"), text.contains("[progress]"), text);
+        assertSame(cause, error.getCause());
+      }
+    }
+  }
+
+  @Test
+  void showsTheStepWhoseMessageCannotBeRead() throws IOException {
+    VectorFile file = VectorFile.load(FIXTURES.resolve("small.json"));
+    record Ballot(int round) {
+      @Override
+      public int round() {
+        throw new AssertionError("disk full");
+      }
+    }
+
+    Runner.Node node = input -> List.of(JSON.createObjectNode().putPOJO("ballot", new Ballot(1)));
     Exception error =
         assertThrows(IllegalStateException.class, () -> Runner.run(file, init -> node, Set.of()));
-    assertTrue(error.getMessage().contains("in the case small/"), error.getMessage());
-    assertSame(cause, error.getCause());
+    String expected = "1. Rx -> sends an unreadable message\n  step 1 aborted the file: ";
+    assertTrue(error.getMessage().contains(expected), error.getMessage());
   }
 
   private record LoggedNode(Runner.Node node, StringBuilder events) implements Runner.Node {
