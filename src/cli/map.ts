@@ -5,12 +5,11 @@
 
 import { Command, Help } from '@commander-js/extra-typings';
 import { UsageError } from '../base/usage-error.js';
-import { listLogFiles, openLogFiles } from '../inputs/mapped.js';
 import { builtInMap } from '../map/built-in-maps.js';
 import { builtInMapNames, builtInMapText } from '../map/map-folder.js';
-import { proposeMap } from '../map/propose/propose.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { didYouMean } from '../trace/parse/spelling.js';
+import { mapNewCommand } from './map-new.js';
 import { mapTryCommand } from './map-try.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
@@ -70,39 +69,3 @@ function printBuiltInMap(name: string): void {
     );
   print(text.trimEnd());
 }
-
-const mapNewCommand = () =>
-  withHelp(
-    new Command('new')
-      .summary('Draft a map from log files')
-      .description(
-        'Draft a map from log files and print it. Review every CONFIRM comment in the draft before you trust a verdict.',
-      )
-      .argument('<logs...>', 'Log files or folders; include leaders and acceptors')
-      .action(async (logs) => {
-        if (logs.includes('-'))
-          throw new UsageError(
-            '"map new" cannot read standard input.',
-            'Save the log to a file and pass its name.',
-          );
-        const files = listLogFiles(logs);
-        const draft = await proposeMap(() => openLogFiles(files));
-        if (draft === undefined)
-          throw new UsageError(
-            'The log files contain no messages.',
-            'Pass log files in plain text, JSON lines or CSV.',
-          );
-        print(draft);
-      }),
-    {
-      examples: [
-        ['Draft a map from the log files of all nodes', 'paxcheck map new logs/ > mine.yaml'],
-        ["Preview the draft's events", 'paxcheck map try mine.yaml logs/'],
-      ],
-      notes: [
-        'Event kinds are guessed from keywords such as "promise" and "commit". Ballots, slots and values are guessed from labels such as "term=7". About the first 200,000 records of each file are read.',
-        'The draft has a warning in its "blind" list, which reports repeat. Delete the warning when you have confirmed every guess.',
-        `Guide: ${shippedPath('docs/guides/write-a-map.md')}`,
-      ],
-    },
-  );

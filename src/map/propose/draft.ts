@@ -28,7 +28,7 @@ export interface LogFormat {
 export const DRAFT_WARNING =
   'This map is an unreviewed draft, so the verdict may be wrong. Review its CONFIRM comments.';
 
-const NODE_IN_FILE_NAME = '^(?<at>.+?)(?:\\.(?:log|txt|out|csv|json|ndjson|jsonl)\\b.*)?$';
+export const NODE_IN_FILE_NAME = '^(?<at>.+?)(?:\\.(?:log|txt|out|csv|json|ndjson|jsonl)\\b.*)?$';
 /** Keeps "accepting 3" from matching inside "not accepting 3" or "we are accepting 3". */
 const START_AFTER_PUNCTUATION = '(?<![A-Za-z] |\\w)';
 const START_AFTER_WORD = '(?<!\\b(?:not|Not|NOT) |\\w)';
@@ -133,7 +133,7 @@ function nodeLines({ fields, nodes }: LogFormat): string[] {
 }
 
 function ruleLines(
-  { shapes, match, lists, events, guesses }: DraftRule,
+  { shapes, match, lists, strip, unreadable, events, guesses }: DraftRule,
   nodeField: string | undefined,
 ): string[] {
   const at = nodeField === undefined ? {} : { at: `{${nodeField}}` };
@@ -143,6 +143,8 @@ function ruleLines(
     `  - match: ${quote(`%{start}${match}`)}`,
     `    sample: ${quote(shapes[0]!.sample)}`,
     ...(lists === undefined ? [] : [`    lists: ${formatObject(lists)}`]),
+    ...(strip === undefined ? [] : [`    strip: ${formatObject(strip)}`]),
+    ...(unreadable === undefined ? [] : [`    unreadable: ${quote(unreadable)}`]),
     ...(events.length === 0
       ? []
       : [`    events: [${events.map((event) => formatObject({ ...at, ...event })).join(', ')}]`]),
@@ -212,8 +214,26 @@ function describeShape({ count, sample, variables }: MessageShape): string {
   return comment(`${count} x ${sample.slice(0, MAX_COMMENT_SAMPLE_LENGTH)}${fieldList}`);
 }
 
-/** Returns a draft map in YAML. `shapes` must be sorted by descending frequency. */
-export function draftMap(shapes: readonly MessageShape[], format: LogFormat): string {
+export interface Draft {
+  readonly yaml: string;
+  /** The most frequent messages that may be steps which the draft cannot read. */
+  readonly unmapped: readonly string[];
+}
+
+function unmappedSamples(shapes: readonly MessageShape[], rules: readonly DraftRule[]): string[] {
+  const mapped = rules.filter(({ events }) => events.length > 0);
+  const kinds = new Set(mapped.flatMap((rule) => rule.shapes.map(({ step }) => step?.kind)));
+  const unreadable = rules.flatMap((rule) => (rule.unreadable === undefined ? [] : rule.shapes));
+  const isMissing = ({ step }: MessageShape): boolean =>
+    step !== undefined && step.kind !== 'nack' && !step.isReceived && !kinds.has(step.kind);
+  return shapes
+    .filter((shape) => mapped.length === 0 || unreadable.includes(shape) || isMissing(shape))
+    .slice(0, MAX_LISTED_SHAPES)
+    .map(({ sample }) => toPrintable(sample.replace(/\s+/g, ' ').slice(0, MAX_COMMENT_SAMPLE_LENGTH)));
+}
+
+/** `shapes` must be sorted by descending frequency. */
+export function draftMap(shapes: readonly MessageShape[], format: LogFormat): Draft {
   const draft = isRaftLog(shapes) ? draftRaftRules(shapes) : draftRules(shapes);
   const rules = draft.rules.length > 0 ? draft.rules : placeholderRules(shapes);
   const followsWord = rules.some((rule) => rule.shapes.some((shape) => shape.followsWord));
@@ -222,7 +242,7 @@ export function draftMap(shapes: readonly MessageShape[], format: LogFormat): st
   const usedPatterns = Object.entries(DRAFT_PATTERNS).filter(([name]) =>
     [...settings, ...lines].some((line) => line.includes(`%{${name}`)),
   );
-  return [
+  const yaml = [
     comment('A draft from "paxcheck map new". Each CONFIRM comment marks a guess.'),
     comment('Compare each guess with the source code and the output of "paxcheck map try".'),
     ...missingPartLines(draft),
@@ -239,4 +259,5 @@ export function draftMap(shapes: readonly MessageShape[], format: LogFormat): st
     ...lines,
     ...unusedShapeLines(shapes, rules),
   ].join('\n');
+  return { yaml, unmapped: unmappedSamples(shapes, rules) };
 }

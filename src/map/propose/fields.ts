@@ -33,7 +33,8 @@ interface ColumnStatistics {
 /** Guesses the input format of a log file from its first lines. */
 export function guessInputFormat(firstLines: readonly string[]): 'lines' | 'json' | 'csv' {
   const lines = firstLines.filter((line) => line.trim() !== '');
-  if (lines.filter(endsWithJson).length >= MIN_COMMON_SHARE * lines.length) return 'json';
+  const isJson = (line: string): boolean => endsWithJson(line) && !QUOTED_JSON.test(line);
+  if (lines.filter(isJson).length >= MIN_COMMON_SHARE * lines.length) return 'json';
   const rows = new TableReader([], '').push(
     lines.map((text, index) => ({ line: index + 1, text })),
   );
@@ -45,6 +46,9 @@ export function guessInputFormat(firstLines: readonly string[]): 'lines' | 'json
     ? 'csv'
     : 'lines';
 }
+
+/** A sentence that quotes a message or a ballot as JSON says more than the JSON does. */
+const QUOTED_JSON = /^[^{]*(?:\b(?:sen[dt]|receiv|recv)\w*\b[^{\t]*|ballot\W*|value\W*)\{/i;
 
 /** A title, the headings and a rule may precede a table's first row. */
 const MAX_FIRST_ROW = 8;

@@ -1,7 +1,7 @@
 /** Separates a log line's message from its prefix: time, level, thread, logger and node name. */
 
 import { escapeLiteral, withoutColours } from './tokens.js';
-import { guessStep } from './vocabulary.js';
+import { ROLE_NAME, guessStep } from './vocabulary.js';
 
 const LEVEL = /^(?:trace|debug|info|notice|warn(?:ing)?|error|fatal):?$/i;
 const UPPER_CASE_LEVEL = /^(?:level=\w+|\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR)\W*)$/;
@@ -23,12 +23,16 @@ interface Chunk {
   readonly offset: number;
 }
 
-/** Splits at white space outside brackets, so that `[worker 3]` stays in one piece. */
+const NUMBERED_NODE =
+  '(?:node|server|process|replica|peer|member|acceptor|proposer|learner)(?: ?id)?[ =#_-]?(?:[A-Za-z]?[0-9]+|[A-Z]\\b)';
+const PIECE = new RegExp(`${NUMBERED_NODE}:?(?= )|\\S+?\\](?=\\[)|\\S+`, 'gi');
+
+/** Splits between tags, and at white space outside brackets, but not within `Node 3`. */
 function chunksOf(line: string): Chunk[] {
   const chunks: Chunk[] = [];
   let start: number | undefined;
   let depth = 0;
-  for (const { 0: piece, index } of line.matchAll(/\S+/g)) {
+  for (const { 0: piece, index } of line.matchAll(PIECE)) {
     start ??= index;
     for (const character of withoutColours(piece)) {
       if ('([{'.includes(character)) depth++;
@@ -52,9 +56,16 @@ function afterLevel(chunks: readonly Chunk[]): readonly Chunk[] {
   return chunks.slice(end + 1);
 }
 
+/** The role that logs a line shows whether the step is its own or a message that it received. */
+const isRoleTag = (text: string): boolean =>
+  text.search(ROLE_NAME) === Number(text.startsWith('[')) && !text.includes('::');
+const isStepTag = (text: string): boolean => guessStep(`${text} promise`)?.kind === 'nack' || guessStep(text) !== undefined;
+
 function startsMessage(text: string, nextText = ''): boolean {
   if ([LEVEL, CALENDAR_WORD, LOGGER_ASSIGNMENT].some((pattern) => pattern.test(text))) return false;
-  if (BRACKETED_TERM.test(text)) return true;
+  if (BRACKETED_TERM.test(text) || isRoleTag(text) || /^(?:<-+|\{["']\w+["']:.*)$/.test(text)) return true;
+  const isTag = /^\[[A-Za-z][\w -]*\]:?$/.test(text);
+  if (isTag && (guessStep(`${text} promise`)?.isReceived === true || isStepTag(text))) return true;
   const isLoggerName = /^[-|]$/.test(nextText) && guessStep(text) === undefined;
   if (MESSAGE_WORD.test(text)) return !isLoggerName;
   const [, callName, methodName] = CALL_NAME.exec(text) ?? [];
@@ -64,14 +75,16 @@ function startsMessage(text: string, nextText = ''): boolean {
 const DIRECTION =
   /^\W*(?:(?:in|out)(?:bound|coming|going)?|(?:in|e)gress|[rt]x|to|from|got|se?n[dt](?:s|ing)?|re?cvd?|receiv(?:e[ds]?|ing))\W*$/i;
 
-/** Returns the name in `n1`, `n1:`, `a:` or `[a]`. */
-const nodeNameIn = (text: string): string | undefined =>
-  DIRECTION.test(text)
-    ? undefined
-    : /^(?:\[([A-Za-z][\w-]*)\]:?|([A-Za-z][\w-]*):|([A-Za-z]+-?[0-9]+))$/
-        .exec(text)
-        ?.slice(1)
-        .find(Boolean);
+const NODE_NAME = new RegExp(
+  `^(?:\\[?(${NUMBERED_NODE})\\]?:?|\\[([a-z][\\w-]*)\\]:?|([a-z][\\w-]*):|([a-z]+-?[0-9]+))$`,
+  'i',
+);
+
+/** Returns the name in `n1`, `n1:`, `a:`, `[a]` or `Node 1`. */
+function nodeNameIn(text: string): string | undefined {
+  const name = NODE_NAME.exec(text)?.slice(1).find(Boolean);
+  return DIRECTION.test(text) || name?.replace(ROLE_NAME, '') === '' ? undefined : name;
+}
 
 /** Returns the chunks that can hold a node name: the first two after the time and level. */
 const nodeChunksOf = (chunks: readonly Chunk[]): Chunk[] =>
@@ -85,6 +98,7 @@ export function messageOffsetOf(line: string, nodes: readonly string[] = []): nu
   const nodeChunk = nodeChunksOf(allChunks).find(({ text }) =>
     nodes.includes(nodeNameIn(text) ?? ''),
   );
+  if (nodeChunk !== undefined && isRoleTag(nodeChunk.text)) return nodeChunk.offset;
   const chunks = afterLevel(allChunks).filter(({ offset }) => offset > (nodeChunk?.offset ?? -1));
   const first = chunks.find(({ text }, index) => startsMessage(text, chunks[index + 1]?.text));
   return (first ?? chunks.at(-1))?.offset ?? line.length;
@@ -102,11 +116,11 @@ export function guessNodeNames(lines: readonly string[]): string[] {
   let namedLineCount = 0;
   for (const line of stepLines) {
     const chunk = nodeChunksOf(chunksOf(line)).find(
-      ({ text }) => nodeNameIn(text) !== undefined && guessStep(text) === undefined,
+      ({ text }) => nodeNameIn(text) !== undefined && !isStepTag(text),
     );
     if (chunk === undefined) continue;
     namedLineCount++;
-    const message = line.slice(chunk.offset).replace(/^\S+|[0-9]+(?:\.\w+)?/g, '0');
+    const message = line.slice(chunk.offset + chunk.text.length).replace(/^\S+|[0-9]+(?:\.\w+)?/g, '0');
     const names = nodesByMessage.get(message) ?? new Set();
     nodesByMessage.set(message, names.add(nodeNameIn(chunk.text)!));
   }
@@ -119,9 +133,24 @@ export function guessNodeNames(lines: readonly string[]): string[] {
   return isPlausible ? nodes : [];
 }
 
+/**
+ * Guesses the node names in the lines of all files. A tag without a number that several files share
+ * names a part of the program, and one that is another file's name refers to a peer.
+ */
+export function guessSharedNodeNames(linesByFile: ReadonlyMap<string, string[]>): string[] {
+  const nodes = guessNodeNames([...linesByFile.values()].flat());
+  const tagsByFile = [...linesByFile.values()].map(
+    (lines) => new Set(lines.flatMap((line) => nodeChunksOf(chunksOf(line)).map(({ text }) => nodeNameIn(text)))),
+  );
+  const isNoNode = (name: string): boolean =>
+    tagsByFile.filter((tags) => tags.has(name)).length > 1 &&
+    (/^\D{2,}$/.test(name) || linesByFile.has(name));
+  return nodes.some(isNoNode) ? [] : nodes;
+}
+
 /** Returns a `prefix` pattern that captures the first node name of a line as `at`. */
 export function nodePrefixPattern(nodes: readonly string[]): string {
   const names = new Set(nodes.map((node) => escapeLiteral(node).replace(/[0-9]+/g, '[0-9]+')));
-  const end = nodes.every((node) => /[0-9]$/.test(node)) ? '\\b' : '[\\]:]';
+  const end = nodes.every((node) => /[0-9]$| /.test(node)) ? '\\b' : '[\\]:]';
   return `(?:^|[\\s[]|%{colour})(?<at>${[...names].join('|')})${end}`;
 }

@@ -15,7 +15,7 @@ async function* open(logs: Logs): AsyncGenerator<LogFile> {
   for (const [file, lines] of Object.entries(logs))
     yield { file, input: yieldOne(Buffer.from(lines.join('\n'))) };
 }
-const draftFor = async (logs: Logs): Promise<string> => (await proposeMap(() => open(logs)))!;
+const draftFor = async (logs: Logs): Promise<string> => (await proposeMap(() => open(logs)))!.yaml;
 const sourceFor = async (logs: Logs) => readMap(await draftFor(logs), 'draft').source;
 const jsonLines = (...rows: object[]): string[] => rows.map((row) => JSON.stringify(row));
 

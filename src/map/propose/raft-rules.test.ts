@@ -8,7 +8,7 @@ import { proposeMap } from './propose.js';
 async function draftFor(...lines: string[]): Promise<{ profile: string; events: object[] }> {
   const open = () =>
     Readable.from([{ file: 'n1.log', input: Readable.from([Buffer.from(lines.join('\n'))]) }]);
-  const map = readMap((await proposeMap(open))!, 'draft');
+  const map = readMap((await proposeMap(open))!.yaml, 'draft');
   const events = [...(await mapLogs(map, open())).traces.values()].flat();
   return {
     profile: map.source.header.profile,

@@ -1,7 +1,7 @@
 /** Guesses which variables of a message are its ballot, slot and value. */
 
 import type { MessageShape, Variable } from './shapes.js';
-import { type DataType, dataTypeOf } from './tokens.js';
+import { type DataType, PHRASE, dataTypeOf } from './tokens.js';
 import { type Role, CONFIDENCE, labelConfidence } from './vocabulary.js';
 
 export interface RoleGuess {
@@ -9,8 +9,8 @@ export interface RoleGuess {
   readonly confidence: number;
   /** Completes the sentence "The ballot ...", for the user who reviews the draft. */
   readonly reason: string;
-  /** The field with the leader's id, if the ballot is a JSON object. */
-  readonly owner?: string | undefined;
+  /** True if the guess holds only if other messages have the same values. */
+  readonly needsMatch?: boolean;
 }
 
 export type Roles = Partial<Record<Role, RoleGuess>>;
@@ -21,9 +21,8 @@ const TYPES_BY_ROLE: readonly (readonly [Role, readonly DataType[]])[] = [
   ['from', ['int']],
   ['slot', ['int', 'list']],
   ['key', ['int', 'quoted', 'text']],
-  ['value', ['int', 'quoted', 'text']],
+  ['value', ['int', 'pair', 'quoted', 'text']],
 ];
-const OWNER_FIELD = /\.(?:by|node|owner|leader|proposer|id|host|who)$/i;
 /** Two variables hold the same quantity if this share of one's values also occurs in the other. */
 const MIN_SHARED_VALUES = 0.6;
 /** Fewer values than this can coincide by chance. */
@@ -38,10 +37,10 @@ const sharedFraction = (values: ReadonlySet<string>, others: ReadonlySet<string>
 const valuesOf = (variables: readonly Variable[]): Set<string> =>
   new Set(variables.flatMap(({ values }) => [...values]));
 
-/** `term.n` is a ballot and `cmd.key` is part of a value, so the parent's name also counts. */
+/** `cmd.key` is part of a value, so the parent's name also counts. */
 function confidenceOf({ label }: Variable, role: Role): number {
   const [name = '', parent = ''] = label.split('.').reverse();
-  const inheritsRole = role === 'value' || (role === 'ballot' && !OWNER_FIELD.test(label));
+  const inheritsRole = role === 'value' || role === 'ballot';
   return Math.max(labelConfidence(name, role), inheritsRole ? labelConfidence(parent, role) : 0);
 }
 
@@ -66,16 +65,23 @@ export class RoleGuesser {
     for (const shape of stepShapes)
       if (labelledAs('slot', shape.variables, CONFIDENCE.clear).length === 0)
         this.findSlotLabel(labelledAs('ballot', shape.variables, CONFIDENCE.ambiguous));
-    this.ballotValues = valuesOf(
-      labelledAs('ballot', stepVariables, CONFIDENCE.clear).filter(
+    const prepared = stepShapes
+      .filter(({ step }) => step!.kind === 'prepare' && !step!.isReceived)
+      .flatMap((shape) => shape.variables.find(({ type }) => type === 'pair') ?? []);
+    this.ballotValues = valuesOf([
+      ...labelledAs('ballot', stepVariables, CONFIDENCE.clear).filter(
         ({ label }) => !this.slotLabels.has(label),
       ),
-    );
+      ...prepared.filter(({ label }) => /^(?:|for|with|in|prepar\w*)$/i.test(label)),
+    ]);
   }
 
-  rolesOf({ variables }: MessageShape): Roles {
+  rolesOf({ variables, tokens, step }: MessageShape): Roles {
     const roles: Roles = {};
-    let unassigned = variables;
+    // A promise may also report an earlier vote.
+    let unassigned = variables.filter(
+      ({ label }) => step?.kind !== 'promise' || !/^accept/i.test(label),
+    );
     for (const [role, types] of TYPES_BY_ROLE) {
       const [best, runnerUp] = unassigned
         .filter(({ type }) => types.includes(type))
@@ -88,6 +94,12 @@ export class RoleGuesser {
         : best;
       unassigned = unassigned.filter((variable) => variable !== best.variable);
     }
+    const variable = unassigned.find(
+      ({ tokenIndex = -1, type }) => tokens[tokenIndex]?.pattern === PHRASE && type === 'text',
+    );
+    const reason = 'has no label, but also occurs as a value in other lines';
+    if (variable !== undefined)
+      roles.value ??= { variable, confidence: CONFIDENCE.unlabelled, reason, needsMatch: true };
     return roles;
   }
 
@@ -138,17 +150,7 @@ export class RoleGuesser {
       if (confidence === CONFIDENCE.vague && isLate) return undefined;
       return { variable, confidence, reason: `follows "${label}"` };
     }
-    const parent = label.slice(0, label.lastIndexOf('.') + 1);
-    const owner = siblings.find(
-      (sibling) =>
-        parent !== '' && sibling.label.startsWith(parent) && OWNER_FIELD.test(sibling.label),
-    )?.label;
-    return {
-      variable,
-      confidence,
-      reason: `is the field "${label}"`,
-      ...(role === 'ballot' && { owner }),
-    };
+    return { variable, confidence, reason: `is the field "${label}"` };
   }
 
   private reasonWithoutLabel(
@@ -169,7 +171,7 @@ export class RoleGuesser {
     if (role !== 'ballot') return undefined;
     if (type !== 'int' && sharedFraction(values, this.ballotValues) >= MIN_SHARED_VALUES)
       return 'has no label, but also occurs as a ballot in other lines';
-    return type === 'pair' && [...values].every((text) => /\.[A-Za-z]/.test(text))
+    return type === 'pair' && [...values].every((text) => /^[0-9]+\.[A-Za-z]/.test(text))
       ? 'has no label, but looks like a number with a node name'
       : undefined;
   }

@@ -1,15 +1,21 @@
 /** Selects the messages that best stand for each protocol step, and drafts a map rule for each. */
 
+import { compilePattern } from '../syntax/patterns.js';
+import { type BallotLayout, guessBallotLayout, partLabelsOf } from './ballot-layout.js';
 import { shortestPattern } from './message-pattern.js';
 import { type RoleGuess, type Roles, RoleGuesser } from './roles.js';
 import type { MessageShape } from './shapes.js';
-import { type Role, type StepKind, CONFIDENCE, guessStep } from './vocabulary.js';
+import { DRAFT_PATTERNS } from './tokens.js';
+import { withTrimmedValues } from './value-tails.js';
+import { type Role, type StepKind, CONFIDENCE, guessStep, labelConfidence } from './vocabulary.js';
 
-interface Candidate {
+export interface Candidate {
   readonly shape: MessageShape;
   readonly kind: StepKind;
   readonly isReceived: boolean;
   readonly roles: Roles;
+  /** The pattern of the text to remove from the value. */
+  readonly strip?: string | undefined;
 }
 
 export type Template = string | readonly Template[];
@@ -19,6 +25,8 @@ export interface DraftRule {
   readonly shapes: MessageShape[];
   readonly match: string;
   readonly lists?: Readonly<Record<string, string>>;
+  readonly strip?: Readonly<Record<string, string>>;
+  readonly unreadable?: string;
   /** Empty if the rule only captures fields for later lines. */
   readonly events: readonly DraftEvent[];
   /** Sentences that state each guess for the user to confirm. */
@@ -91,6 +99,15 @@ function withComparableBallots(candidates: readonly Candidate[]): readonly Candi
     : candidates;
 }
 
+/** An acceptor's "accept" is its vote, unless it logs its votes in other words. */
+function withoutAcceptRequests(candidates: readonly Candidate[]): readonly Candidate[] {
+  const votes = candidates.filter(({ kind, isReceived }) => kind === 'accepted' && !isReceived);
+  const requests = votes.filter(({ shape }) => shape.step!.keyword === 'accept');
+  return requests.length < votes.length
+    ? candidates.filter((candidate) => !requests.includes(candidate))
+    : candidates;
+}
+
 /** A received message is the sender's action, except that a node learns a value by receiving it. */
 function selectEvents(candidates: readonly Candidate[]): Candidate[] {
   return STEP_KINDS.flatMap((kind) =>
@@ -111,6 +128,7 @@ class RuleDrafter {
     private readonly shapes: readonly MessageShape[],
     private readonly hasSlots: boolean,
     private readonly hasKeys: boolean,
+    private readonly layout: BallotLayout,
   ) {
     this.fieldNames = new Set(
       shapes.flatMap(({ variables }) =>
@@ -119,11 +137,29 @@ class RuleDrafter {
     );
   }
 
+  /** The names of the ballot's parts, in the order in which the log writes them. */
+  private partNamesOf(ballot: RoleGuess | undefined): readonly string[] {
+    if (ballot === undefined || isCaptured(ballot))
+      return this.layout.names.map((name) => this.unhidden(name));
+    return ballot.variable.partFields ?? [ballot.variable.label];
+  }
+
+  private unhidden(name: string): string {
+    return this.fieldNames.has(name) ? `${name}_in_message` : name;
+  }
+
+  private templateOf(role: Role, roles: Roles): string {
+    const names = this.partNamesOf(roles.ballot);
+    const { order, slot } = this.layout;
+    if (role === 'slot' && slot !== undefined && roles.slot === undefined) return `{${names[slot]!}}`;
+    if (role !== 'ballot') return `{${this.nameOf(role, roles[role])}}`;
+    return (names.length === 1 ? [0] : order).map((index) => `{${names[index]!}}`).join('.');
+  }
+
   nameOf(role: Role, guess?: RoleGuess): string {
     if (guess !== undefined && !isCaptured(guess))
       return role === 'value' ? guess.variable.label.replace(/\.[^.]*$/, '') : guess.variable.label;
-    const name = guess?.variable.type === 'list' ? 'slots' : role;
-    return this.fieldNames.has(name) ? `${name}_in_message` : name;
+    return this.unhidden(guess?.variable.type === 'list' ? 'slots' : role);
   }
 
   eventRule(candidate: Candidate): DraftRule {
@@ -135,26 +171,21 @@ class RuleDrafter {
     const usedRoles = this.eventRolesOf(candidate);
     for (const role of usedRoles) {
       const guess = roles[role];
-      event[role] =
-        `{${this.nameOf(role, guess)}}${guess?.owner === undefined ? '' : `.{${guess.owner}}`}`;
-      guesses.push(
-        `The ${role === 'from' ? 'first slot' : role} ${guess?.reason ?? 'is not in this line; the last captured one is used'}.`,
-      );
+      event[role] = this.templateOf(role, roles);
+      const isInBallot = role === 'slot' && this.layout.slot !== undefined && 'ballot' in roles;
+      const fallback = isInBallot ? 'is a part of the ballot' : 'is not in this line; the last captured one is used';
+      guesses.push(`The ${role === 'from' ? 'first slot' : role} ${guess?.reason ?? fallback}.`);
     }
     if (this.hasSlots && usedRoles.length === 1 && isPhaseOne(kind))
       guesses.push(`The ${kind} covers all slots. Otherwise add "slot" or "from".`);
     const match = this.patternOf(candidate, this.hasKeys ? [...usedRoles, 'key'] : usedRoles);
-    if (!usedRoles.includes('slot') || roles.slot?.variable.type !== 'list')
-      return { shapes: [shape], match, events: [event], guesses };
+    const strip = usedRoles.includes('value') &&
+      candidate.strip !== undefined && { strip: { [this.nameOf('value')]: candidate.strip } };
+    const rule = { shapes: [shape], match, ...strip, events: [event], guesses };
+    if (!usedRoles.includes('slot') || roles.slot?.variable.type !== 'list') return rule;
     const list = this.nameOf('slot', roles.slot);
     const lists = { [list]: '%{int:slot}' };
-    return {
-      shapes: [shape],
-      match,
-      lists,
-      events: [{ each: list, ...event, slot: '{slot}' }],
-      guesses,
-    };
+    return { ...rule, lists, events: [{ each: list, ...event, slot: '{slot}' }] };
   }
 
   ballotRule(candidate: Candidate): DraftRule {
@@ -171,6 +202,7 @@ class RuleDrafter {
 
   private eventRolesOf({ kind, roles }: Candidate): Role[] {
     const ifGuessed = (...wanted: Role[]): Role[] => wanted.filter((role) => role in roles);
+    if (isPhaseOne(kind) && this.layout.slot !== undefined) return ['ballot', 'slot'];
     if (isPhaseOne(kind))
       return ['ballot', ...(this.hasSlots ? ifGuessed('from', 'slot').slice(0, 1) : [])];
     return [
@@ -186,7 +218,13 @@ class RuleDrafter {
       captures: new Map(
         usedRoles.flatMap((role) => {
           const index = roles[role]?.variable.tokenIndex;
-          return index === undefined ? [] : [[index, this.nameOf(role, roles[role])]];
+          const names =
+            role === 'ballot'
+              ? this.partNamesOf(roles.ballot).map((name, part) =>
+                  part === this.layout.slot && 'slot' in roles ? 'slot_in_ballot' : name,
+                )
+              : [this.nameOf(role, roles[role])];
+          return index === undefined ? [] : [[index, names]];
         }),
       ),
       hasKeyword: (start) => guessStep(start)?.keyword === keyword,
@@ -209,6 +247,64 @@ export function mergeRules(rules: readonly DraftRule[]): DraftRule[] {
   return merged;
 }
 
+/** A rule without events, for exactly this message. */
+const skipRule = (shape: MessageShape, guess: string): DraftRule => ({
+  shapes: [shape],
+  match: `${shape.tokens.map(({ pattern }) => pattern).join('')}\\s*$`,
+  events: [],
+  guesses: [guess],
+});
+
+/** Keeps `rules` from matching inside a refusal or a receipt, as in "Received: PREPARE 5". */
+function guardRules(shapes: readonly MessageShape[], rules: readonly DraftRule[]): DraftRule[] {
+  const used = new Set(rules.flatMap((rule) => rule.shapes));
+  const expressions = rules
+    .filter(({ events }) => events.length > 0)
+    .map(({ match }) => compilePattern(`(?<!\\w)${match}`, DRAFT_PATTERNS));
+  return shapes
+    .filter(({ step }) => step?.kind === 'nack' || step?.isReceived === true)
+    .filter((shape) => !used.has(shape) && expressions.some((rule) => rule.test(shape.sample)))
+    .slice(0, MAX_STEP_SHAPES)
+    .map((shape) => skipRule(shape, 'This line is a refusal or a receipt, and so no event.'));
+}
+
+/** A field that makes some records of one message refusals or receipts. */
+const OUTCOME_FIELD = /(?:^|\.)(?:ok|success|granted|promised|accepted|status|result|dir|direction)$/;
+const isMixed = ({ shape }: Candidate): boolean =>
+  shape.variables.some(
+    ({ label, tokenIndex, values }) =>
+      tokenIndex === undefined &&
+      OUTCOME_FIELD.test(label) &&
+      values.values().some((text) => /^(?:false|in|rx|re?cv|receiv|rej|nack|fail)/i.test(text)),
+  );
+
+/** Separates the steps whose ballots can be read whole and in one order from the others. */
+function splitByBallots(
+  steps: readonly Candidate[],
+  shapes: readonly MessageShape[],
+): { layout: BallotLayout; unsure: Candidate[] } {
+  const withBallot = steps.filter(({ roles }) => 'ballot' in roles);
+  const partCount = partLabelsOf(
+    withBallot.find(({ kind, roles }) => isPhaseOne(kind) && roles.ballot!.variable.type === 'pair') ??
+      withBallot.find(({ roles }) => roles.ballot!.variable.type === 'pair') ??
+      withBallot[0] ?? { roles: {} },
+  ).length;
+  const alike = withBallot.filter((step) => partLabelsOf(step).length === partCount);
+  const mentionsSlots = shapes.some(({ tokens }) =>
+    tokens.some(({ text }) => /^block/i.test(text) || labelConfidence(text, 'slot') === CONFIDENCE.clear),
+  );
+  const layout = guessBallotLayout(alike, mentionsSlots);
+  if (layout === undefined) return { layout: { names: ['ballot'], order: [0] }, unsure: [...steps] };
+  // A template cannot take apart a field that holds the ballot as text.
+  const isReordered = layout.slot !== undefined || layout.order.some((part, index) => part !== index);
+  const isText = ({ roles: { ballot } }: Candidate): boolean =>
+    !isCaptured(ballot) && ballot!.variable.partFields === undefined;
+  return {
+    layout,
+    unsure: withBallot.filter((step) => !alike.includes(step) || (isReordered && isText(step))),
+  };
+}
+
 /** Drafting a rule compares it with every shape, so only the most frequent shapes are considered. */
 const MAX_STEP_SHAPES = 500;
 
@@ -224,11 +320,14 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
       )
       .slice(0, MAX_STEP_SHAPES),
   );
-  const selected = selectEvents(withComparableBallots(candidates));
-  const hasSlots = selected.some(({ roles }) => (roles.slot ?? roles.from) !== undefined);
+  const steps = selectEvents(withComparableBallots(withoutAcceptRequests(candidates)));
+  const { layout, unsure } = splitByBallots(steps, shapes);
+  const selected = withTrimmedValues(steps.filter((step) => !unsure.includes(step) && !isMixed(step)));
+  const hasSlotInBallot = layout.slot !== undefined;
+  const hasSlots = hasSlotInBallot || selected.some(({ roles }) => (roles.slot ?? roles.from) !== undefined);
   const ballotSources = candidates.filter(
-    ({ isReceived, roles: { ballot } }) =>
-      isReceived && isCaptured(ballot) && ballot!.confidence === CONFIDENCE.clear,
+    ({ isReceived, roles, roles: { ballot } }) =>
+      isReceived && isCaptured(ballot) && ballot!.confidence === CONFIDENCE.clear && partLabelsOf({ roles }).length === layout.names.length,
   );
   const isAvailable = (role: Role, { roles }: Candidate, sources: readonly Candidate[]): boolean =>
     role in roles || sources.some((source) => isCaptured(source.roles[role]));
@@ -239,21 +338,30 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
       (candidate.kind === 'decided'
         ? hasBallots
         : isAvailable('ballot', candidate, [...selected, ...ballotSources])) &&
-      (!hasSlots || isPhaseOne(candidate.kind) || isAvailable('slot', candidate, selected)),
+      (!hasSlots || hasSlotInBallot || isPhaseOne(candidate.kind) || isAvailable('slot', candidate, selected)),
   );
   const hasKeys = !hasSlots && events.length > 0 && events.every(({ roles }) => 'key' in roles);
-  const drafter = new RuleDrafter(shapes, hasSlots, hasKeys);
+  const drafter = new RuleDrafter(shapes, hasSlots, hasKeys, layout);
   const borrowsBallot = events.some(
     ({ kind, roles }) => kind !== 'decided' && !('ballot' in roles),
   );
   const ballots = events.flatMap(({ roles }) => roles.ballot ?? []);
+  const rules = mergeRules([
+    ...events.map((candidate) => drafter.eventRule(candidate)),
+    ...(borrowsBallot ? ballotSources : [])
+      .filter((candidate) => !events.some(({ shape }) => shape === candidate.shape))
+      .map((candidate) => drafter.ballotRule(candidate)),
+  ]);
+  const unreadableRules = steps
+    .filter((step) => unsure.includes(step) || isMixed(step))
+    .map((step) => ({
+      ...skipRule(step.shape, 'Replace "unreadable" by the events of this line.'),
+      unreadable: isMixed(step)
+        ? 'A field seems to mark some of these records as refusals or receipts.'
+        : 'The draft cannot tell what the parts of this ballot mean.',
+    }));
   return {
-    rules: mergeRules([
-      ...events.map((candidate) => drafter.eventRule(candidate)),
-      ...(borrowsBallot ? ballotSources : [])
-        .filter((candidate) => !events.includes(candidate))
-        .map((candidate) => drafter.ballotRule(candidate)),
-    ]),
+    rules: [...unreadableRules, ...guardRules(shapes, rules), ...rules],
     profile: hasSlots || events.length === 0 ? 'multi' : 'synod',
     stepMeanings: STEP_MEANINGS,
     trace: hasKeys ? `{${drafter.nameOf('key', events[0]!.roles.key)}}` : undefined,
@@ -265,7 +373,7 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
 
 function ballotOrderOf(ballots: readonly RoleGuess[]): DraftRules['ballots'] {
   if (ballots.some(({ variable }) => variable.type === 'timeuuid')) return 'timeuuid';
-  return ballots.some(({ variable, owner }) => variable.type === 'pair' || owner !== undefined)
+  return ballots.some(({ variable }) => variable.type === 'pair')
     ? 'numbers'
     : 'integer';
 }

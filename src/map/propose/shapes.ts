@@ -4,7 +4,7 @@ import type { LogRecord } from '../records.js';
 import { isLoggerField } from './fields.js';
 import { messageOffsetOf } from './prefix.js';
 import { type DataType, type Token, dataTypeOf, tokenize, withoutColours } from './tokens.js';
-import { type Step, guessStep } from './vocabulary.js';
+import { type Step, CONFIDENCE, guessStep, labelConfidence } from './vocabulary.js';
 
 /** A variable part of a message, or a JSON field or CSV column that accompanies the message. */
 export interface Variable {
@@ -13,8 +13,38 @@ export interface Variable {
   readonly type: DataType;
   /** Undefined for a field or column. */
   readonly tokenIndex?: number;
+  /** The fields that hold the parts of a ballot that is a JSON object or array. */
+  readonly partFields?: readonly string[];
   /** A sample of the distinct values. */
   readonly values: Set<string>;
+}
+
+export interface SampleLine {
+  readonly node: string;
+  readonly tokens: readonly Token[];
+  readonly fields: LogRecord['fields'];
+}
+
+export const textOf = (
+  { tokens, fields }: SampleLine,
+  { label, tokenIndex, partFields = [label] }: Variable,
+): string | undefined =>
+  tokenIndex === undefined
+    ? partFields.map((field) => fields[field]).join('.') || undefined
+    : tokens[tokenIndex]?.text;
+
+/** Returns the variable to which a field belongs. The fields of a ballot form one variable. */
+function variableOf(field: string, fields: LogRecord['fields']): Variable | undefined {
+  const path = field.split('.');
+  const parent = path.slice(0, -1).join('.');
+  const partFields = Object.keys(fields).filter((other) => other.startsWith(`${parent}.`));
+  const isBallot =
+    labelConfidence(path.at(-2) ?? '', 'ballot') >= CONFIDENCE.ambiguous &&
+    partFields.length > 1 &&
+    partFields.every((part) => labelConfidence(part.slice(parent.length + 1), 'value') === 0);
+  if (isBallot) return { label: parent, type: 'pair', partFields, values: new Set() };
+  const type = dataTypeOf(fields[field]!, path.at(-1));
+  return isLoggerField(field) ? undefined : { label: field, type, values: new Set() };
 }
 
 export interface MessageShape {
@@ -23,6 +53,8 @@ export interface MessageShape {
   readonly tokens: readonly Token[];
   readonly step: Step | undefined;
   readonly variables: Variable[];
+  /** The first lines of this shape. */
+  readonly lines: SampleLine[];
   count: number;
   /** True if the prefix of some line ends in a word, such as a log level or a hexadecimal id. */
   followsWord: boolean;
@@ -43,7 +75,7 @@ export class MessageShapes {
     private readonly messageField?: string,
   ) {}
 
-  add({ text, fields }: LogRecord): void {
+  add({ text, fields }: LogRecord, node = ''): void {
     const offset = messageOffsetOf(text.slice(0, MAX_PREFIX_LENGTH), this.nodes);
     const message = text.slice(offset, offset + MAX_MESSAGE_LENGTH).trimEnd();
     if (message === '') return;
@@ -53,13 +85,18 @@ export class MessageShapes {
     shape.count++;
     shape.followsWord ||= /(?:[A-Za-z]|\b[0-9a-f]{12,}) $/.test(text.slice(0, offset));
     for (const [label, value] of Object.entries(fields)) {
-      if (value === '' || label === this.messageField || isLoggerField(label)) continue;
-      if (!shape.variables.some((known) => known.tokenIndex === undefined && known.label === label))
-        shape.variables.push({ label, type: dataTypeOf(value), values: new Set() });
+      const isKnown = shape.variables.some(
+        (known) => known.tokenIndex === undefined && (known.partFields ?? [known.label]).includes(label),
+      );
+      if (value === '' || label === this.messageField || isKnown) continue;
+      const variable = variableOf(label, fields);
+      if (variable !== undefined) shape.variables.push(variable);
     }
-    for (const { label, tokenIndex, values } of shape.variables) {
-      const value = tokenIndex === undefined ? fields[label] : tokens[tokenIndex]?.text;
-      if (value !== undefined && values.size < MAX_VALUES) values.add(value);
+    const line = { node, tokens, fields };
+    if (shape.step !== undefined && shape.lines.length < MAX_VALUES) shape.lines.push(line);
+    for (const variable of shape.variables) {
+      const value = textOf(line, variable);
+      if (value !== undefined && variable.values.size < MAX_VALUES) variable.values.add(value);
     }
   }
 
@@ -76,7 +113,7 @@ export class MessageShapes {
       type === undefined ? [] : [{ label, type, tokenIndex, values: new Set<string>() }],
     );
     const step = guessStep(fixedTextOf(tokens));
-    const shape = { sample, tokens, step, variables, count: 0, followsWord: false };
+    const shape = { sample, tokens, step, variables, lines: [], count: 0, followsWord: false };
     this.shapesByPattern.set(pattern, shape);
     return shape;
   }

@@ -2,7 +2,9 @@
 
 import { toPrintable } from '../../trace/parse/show.js';
 import { BUILT_IN_PATTERNS } from '../syntax/patterns.js';
-import { labelConfidence } from './vocabulary.js';
+import { PART_PATTERN, compoundAt, partsOf } from './compounds.js';
+import { phraseAt } from './phrases.js';
+import { CONFIDENCE, guessStep, labelConfidence } from './vocabulary.js';
 
 /** `noise` varies between lines but is never protocol data: times, addresses and pointers. */
 export type DataType = 'noise' | 'int' | 'pair' | 'timeuuid' | 'list' | 'quoted' | 'text';
@@ -25,6 +27,8 @@ export const DRAFT_PATTERNS: Readonly<Record<string, string>> = {
   address: '[0-9]{1,3}(?:\\.[0-9]{1,3}){3}(?::[0-9]+)?',
   pointer: '0x[0-9a-fA-F]+',
   single_quoted: "'[^']*'",
+  part: PART_PATTERN,
+  phrase: '.+?',
   bare: '[^\\s,;)\\]}\\x1b]+',
 };
 
@@ -43,8 +47,6 @@ const VARIABLE_PARTS = [
   variablePart('quoted', 'quoted'),
   variablePart('quoted', 'single_quoted'),
   variablePart('list', 'list', '\\[(?:[0-9]+(?:(?:, ?| )[0-9]+)*)?\\]'),
-  // A ballot with its leader's id, such as 3.2 or 3.n2.
-  variablePart('pair', 'name', '[0-9]+\\.(?:[0-9]+|[A-Za-z][\\w-]*)\\b(?!\\.[0-9])'),
   variablePart('text', 'hex', '(?=[a-f]*[0-9])(?=[0-9]*[a-f])[0-9a-f]{6,}\\b'),
   variablePart('int', 'int'),
 ];
@@ -53,7 +55,15 @@ const COLOUR = variablePart('noise', 'colour');
 const WORD = /[A-Za-z][A-Za-z0-9_]*/y;
 /** The digits in these words are part of the protocol's vocabulary. */
 const PHASE_NAME = /^(?:phase[12][ab]?|p[12][ab])$/i;
-const LABEL_SEPARATOR = /[\s=:(#]/;
+const LABEL_SEPARATOR = /[\s=:(#"']/;
+/** The second word of a label such as "proposal number". */
+const LABEL_SUFFIX = /^(?:id|no|num|number)$/i;
+/** A dictionary's key or the name of a message type, which is fixed text although it is quoted. */
+const QUOTED_KEY = /^["']\w+["']:/;
+const TYPE_LABEL = /^(?:\w+_)?(?:type|kind|action|event|phase)$/i;
+/** A value may follow these words without a label. */
+const DECISION = /\b(?:decided|learned|learnt|chosen|reached)(?: on)?:? $/i;
+export const PHRASE = '%{phrase}';
 
 export const withoutColours = (text: string): string =>
   text.replace(new RegExp(COLOUR.expression, 'g'), '');
@@ -67,6 +77,18 @@ function textAt(expression: RegExp, message: string, offset: number): string | u
   return expression.exec(message)?.[0];
 }
 
+function compoundTokenAt(message: string, offset: number, label: string): Token | undefined {
+  const text = compoundAt(message.slice(offset), label);
+  if (text === undefined) return undefined;
+  let pattern = '';
+  let end = 0;
+  for (const part of partsOf(text)) {
+    pattern += `${escapeLiteral(text.slice(end, part.offset))}%{part}`;
+    end = part.offset + part.text.length;
+  }
+  return { text, pattern: pattern + escapeLiteral(text.slice(end)), type: 'pair' };
+}
+
 function variableAt(message: string, offset: number): Token | undefined {
   for (const { type, pattern, expression } of VARIABLE_PARTS) {
     const text = textAt(expression, message, offset);
@@ -76,8 +98,9 @@ function variableAt(message: string, offset: number): Token | undefined {
 }
 
 /** Classifies the whole text of a JSON field or CSV cell. */
-export function dataTypeOf(text: string): DataType {
+export function dataTypeOf(text: string, label = ''): DataType {
   const token = variableAt(text, 0);
+  if (token?.type !== 'noise' && compoundAt(text, label) === text) return 'pair';
   return token?.text === text || token?.type === 'noise' ? token.type! : 'text';
 }
 
@@ -85,11 +108,55 @@ export function dataTypeOf(text: string): DataType {
 function labelledTextAt(message: string, offset: number, label: string): Token | undefined {
   if (labelConfidence(label, 'value') + labelConfidence(label, 'key') === 0) return undefined;
   const text = textAt(BARE_TEXT.expression, message, offset);
-  if (text === undefined || /^[=:(#]/.test(text)) return undefined;
+  if (text === undefined || /^[=:(#"']/.test(text)) return undefined;
   const followsSeparator = /[=:] ?$/.test(message.slice(0, offset));
   return followsSeparator || /[0-9=]/.test(text)
     ? { text, pattern: BARE_TEXT.pattern, type: 'text' }
     : undefined;
+}
+
+/** Reads the whole value after a label such as `value=`. `tokens` are those before it. */
+function phraseTokenAt(
+  message: string,
+  offset: number,
+  label: string,
+  tokens: readonly Token[],
+): Token | undefined {
+  const [before, rest] = [message.slice(0, offset), message.slice(offset)];
+  const confidence = labelConfidence(label, 'value');
+  const isValue =
+    confidence === CONFIDENCE.clear
+      ? /[=: ]$/.test(before) && /^[^\s=:#"']/.test(rest)
+      : (DECISION.test(before) || (confidence > 0 && /[=:] ?$/.test(before))) &&
+        /^[A-Za-z]\w*\b(?![=:])/.test(rest) &&
+        labelConfidence(/^\w+/.exec(rest)![0], 'value') === 0 &&
+        guessStep(/^\w+/.exec(rest)![0]) === undefined;
+  const labels = [...tokens.flatMap((token) => token.label ?? []), label];
+  const text = isValue ? phraseAt(rest, labels) : '';
+  if (text === '') return undefined;
+  return { text, pattern: PHRASE, type: dataTypeOf(text) === 'noise' ? 'noise' : 'text' };
+}
+
+function dataAt(
+  message: string,
+  offset: number,
+  label: string,
+  tokens: readonly Token[],
+): Token | undefined {
+  const rest = message.slice(offset);
+  const isQuote = /^["']/.test(rest);
+  const isFixed =
+    QUOTED_KEY.test(rest) || /\w/.test(message[offset - 1] ?? '') || TYPE_LABEL.test(label);
+  if (rest.startsWith(' ') || (isQuote && isFixed)) return undefined;
+  if (isQuote && labelConfidence(label, 'ballot') >= CONFIDENCE.ambiguous) return undefined;
+  const variable = variableAt(message, offset);
+  if (variable?.type === 'timeuuid') return variable;
+  return (
+    phraseTokenAt(message, offset, label, tokens) ??
+    (variable?.type === 'noise' ? variable : compoundTokenAt(message, offset, label)) ??
+    variable ??
+    (label === '' ? undefined : labelledTextAt(message, offset, label))
+  );
 }
 
 function wordToken(word: string, nodes: readonly string[]): Token {
@@ -108,19 +175,19 @@ export function tokenize(message: string, nodes: readonly string[] = []): Token[
       continue;
     }
     const character = String.fromCodePoint(message.codePointAt(offset)!);
-    const isApostrophe = character === "'" && /\w/.test(message[offset - 1] ?? '');
-    const variable = isApostrophe || character === ' ' ? undefined : variableAt(message, offset);
-    const isPhaseNumber = variable?.type === 'int' && /^phase$/i.test(label);
-    const data =
-      variable ??
-      (label === '' || character === ' ' ? undefined : labelledTextAt(message, offset, label));
+    const data = dataAt(message, offset, label, tokens);
+    const isPhaseNumber = data?.type === 'int' && /^phase$/i.test(label);
     const word = textAt(WORD, message, offset);
     if (data !== undefined) {
-      tokens.push(isPhaseNumber ? { text: data.text, pattern: data.text } : { ...data, label });
+      const typeName = data.type === 'pair' ? /^(\w+) ?[(<[{]/.exec(data.text)?.[1] : undefined;
+      const ownLabel = /accepted|prev|last/i.test(label) ? label : (typeName ?? label);
+      tokens.push(
+        isPhaseNumber ? { text: data.text, pattern: data.text } : { ...data, label: ownLabel },
+      );
       label = '';
     } else if (word !== undefined) {
       tokens.push(wordToken(word, nodes));
-      label = word;
+      if (!LABEL_SUFFIX.test(word) || labelConfidence(label, 'ballot') + labelConfidence(label, 'slot') < CONFIDENCE.ambiguous) label = word;
     } else {
       tokens.push({ text: character, pattern: escapeLiteral(character) });
       if (!LABEL_SEPARATOR.test(character)) label = '';

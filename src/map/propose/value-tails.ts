@@ -1,0 +1,72 @@
+/**
+ * Tells a value from the text that follows it. In `value=pay 5 to n1`, the last words belong to the
+ * value only if the lines of the other steps have them too.
+ */
+
+import { CONNECTOR } from './phrases.js';
+import type { Candidate } from './rules.js';
+import { textOf } from './shapes.js';
+import { escapeLiteral } from './tokens.js';
+
+const TAIL_START = new RegExp(
+  `,? (?:${CONNECTOR})\\b|[,;]? \\w+[=:]|[,;] | [^\\w\\s]|[.!]+$`,
+  'g',
+);
+const QUOTES = `^["']|["']$`;
+
+interface Reading {
+  /** The pattern of the text to remove. */
+  readonly strip: string | undefined;
+  readonly values: ReadonlySet<string>;
+  /** False if one node has two values for one ballot and slot. */
+  readonly isConsistent: boolean;
+}
+
+/** Returns the ways to read the values of one message, those that keep the most first. */
+function readingsOf({ shape, roles: { ballot, slot, value } }: Candidate): Reading[] {
+  const texts = [...value!.variable.values];
+  const tails = [...texts[0]!.matchAll(TAIL_START)]
+    .map(([start]) => escapeLiteral(start) + (/\w$/.test(start) ? '\\b' : ''))
+    .map((start) => `${start}(?!.*${start}).*$`)
+    .reverse();
+  const strips = (value!.variable.type === 'quoted' ? [QUOTES] : tails).filter((strip) =>
+    texts.every((text) => new RegExp(strip).test(text)),
+  );
+  return [undefined, ...strips].map((strip) => {
+    const read = (text = ''): string =>
+      strip === undefined ? text : text.replace(new RegExp(strip, 'g'), '');
+    const proposals = Map.groupBy(shape.lines, (line) =>
+      [line.node, ...[ballot, slot].map((role) => role && textOf(line, role.variable))].join(),
+    );
+    const isConsistent = proposals
+      .values()
+      .every((lines) => new Set(lines.map((line) => read(textOf(line, value!.variable)))).size < 2);
+    return { strip, values: new Set(texts.map((text) => read(text))), isConsistent };
+  });
+}
+
+/** Trims each value as little as is needed to match the values of the other messages. */
+export function withTrimmedValues(candidates: readonly Candidate[]): Candidate[] {
+  const readings = new Map(
+    candidates
+      .filter(({ roles }) => roles.value?.variable.tokenIndex !== undefined)
+      .map((candidate) => [candidate, readingsOf(candidate)]),
+  );
+  const countMatches = ({ values }: Reading): number =>
+    [...readings.values()].filter((others) =>
+      others.some((other) => !other.values.isDisjointFrom(values)),
+    ).length;
+  return candidates.flatMap((candidate) => {
+    const scoreOf = (reading: Reading): number =>
+      2 * countMatches(reading) + Number(candidate.kind === 'accept' && reading.isConsistent);
+    const [best] = readings.get(candidate)?.toSorted((a, b) => scoreOf(b) - scoreOf(a)) ?? [];
+    if (best === undefined) return [candidate];
+    // The word after "decided" is a value only if other lines show it to be one.
+    const { value, ...otherRoles } = candidate.roles;
+    if (value!.needsMatch !== true || countMatches(best) > 1)
+      return [{ ...candidate, strip: best.strip }];
+    return otherRoles.ballot === undefined && otherRoles.slot === undefined
+      ? []
+      : [{ ...candidate, roles: otherRoles }];
+  });
+}
