@@ -43,7 +43,7 @@ export async function reviewDraft(
       warnings.push(
         `The draft finds ${plural(events.length, 'event')}, but no vote or decision, which is too little to check agreement.`,
       );
-    else if (new Set(events.map(({ at }) => at)).size === 1)
+    if (new Set(events.map(({ at }) => at)).size === 1)
       warnings.push('The draft finds only one node. If there are more, capture "at" in "prefix".');
     warnings.push(...(await describeViolation(mapped, map)));
   } catch (error) {

@@ -1,8 +1,8 @@
 /** Finds out from the log which part of a ballot is its round, its owner or its slot. */
 
+import { type Candidate, isCaptured, isPhaseOne } from './candidates.js';
 import { isNumber, partsOf } from './compounds.js';
-import type { Candidate } from './rules.js';
-import { type SampleLine, textOf } from './shapes.js';
+import { type MessageShape, type SampleLine, textOf } from './shapes.js';
 import { CONFIDENCE, OWNER_LABEL, labelConfidence, splitIdentifiers } from './vocabulary.js';
 
 export interface BallotLayout {
@@ -64,7 +64,7 @@ function isAscending(order: readonly number[], answers: readonly Sighting[][]): 
  * `candidates` are the nodes' own steps, with ballots of equally many parts. Returns undefined if a
  * third part may or may not be the slot.
  */
-export function guessBallotLayout(
+function guessBallotLayout(
   candidates: readonly Candidate[],
   mentionsSlots: boolean,
 ): BallotLayout | undefined {
@@ -103,5 +103,37 @@ export function guessBallotLayout(
     names: positions.map(nameOf),
     order: isOverruled ? other : guessed,
     ...(slot !== undefined && { slot }),
+  };
+}
+
+/** Separates the steps whose ballots can be read whole and in one order from the others. */
+export function splitByBallots(
+  steps: readonly Candidate[],
+  shapes: readonly MessageShape[],
+): { layout: BallotLayout; unsure: Candidate[] } {
+  const withBallot = steps.filter(({ roles }) => 'ballot' in roles);
+  const partCount = partLabelsOf(
+    withBallot.find(
+      ({ kind, roles }) => isPhaseOne(kind) && roles.ballot!.variable.type === 'pair',
+    ) ??
+      withBallot.find(({ roles }) => roles.ballot!.variable.type === 'pair') ??
+      withBallot[0] ?? { roles: {} },
+  ).length;
+  const alike = withBallot.filter((step) => partLabelsOf(step).length === partCount);
+  const mentionsSlots = shapes.some(({ tokens }) =>
+    tokens.some(
+      ({ text }) => /^block/i.test(text) || labelConfidence(text, 'slot') === CONFIDENCE.clear,
+    ),
+  );
+  const layout = guessBallotLayout(alike, mentionsSlots);
+  if (layout === undefined) return { layout: WHOLE, unsure: [...steps] };
+  // A template cannot take apart a field that holds the ballot as text.
+  const isReordered =
+    layout.slot !== undefined || layout.order.some((part, index) => part !== index);
+  const isText = ({ roles: { ballot } }: Candidate): boolean =>
+    !isCaptured(ballot) && ballot!.variable.partFields === undefined;
+  return {
+    layout,
+    unsure: withBallot.filter((step) => !alike.includes(step) || (isReordered && isText(step))),
   };
 }

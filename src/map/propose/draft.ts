@@ -87,8 +87,9 @@ const PROFILE_TEXTS: Readonly<Record<DraftRules['profile'], ProfileText>> = {
   },
 };
 
-function headerLines({ profile, trace, ballots }: DraftRules): string[] {
+function headerLines({ profile, trace, ballots, acceptors }: DraftRules): string[] {
   const { guess, header } = PROFILE_TEXTS[profile];
+  const quorums = acceptors === undefined ? '' : `, quorums: { of: ${quote(acceptors)} }`;
   return [
     confirm(trace === undefined ? guess : 'Each key is one single-decree Paxos instance.'),
     confirm('Is a node that never promises or votes still an acceptor? Add to the header'),
@@ -96,7 +97,7 @@ function headerLines({ profile, trace, ballots }: DraftRules): string[] {
       `"quorums: { of: '^acceptor' }" to name the acceptors, or "quorums: { kind: majority }" if all are.`,
     ),
     comment('In "complete", list the event kinds that are always logged.'),
-    `header: { ${header}, complete: [] }`,
+    `header: { ${header}${quorums}, complete: [] }`,
     ...(trace === undefined ? [] : [`trace: ${quote(trace)}`]),
     ...(ballots === 'integer' ? [] : [confirm(BALLOT_ORDERS[ballots]), `ballots: ${ballots}`]),
   ];
@@ -220,16 +221,25 @@ export interface Draft {
   readonly unmapped: readonly string[];
 }
 
-function unmappedSamples(shapes: readonly MessageShape[], rules: readonly DraftRule[]): string[] {
+function unmappedSamples(
+  shapes: readonly MessageShape[],
+  { rules, profile }: DraftRules,
+): string[] {
   const mapped = rules.filter(({ events }) => events.length > 0);
   const kinds = new Set(mapped.flatMap((rule) => rule.shapes.map(({ step }) => step?.kind)));
   const unreadable = rules.flatMap((rule) => (rule.unreadable === undefined ? [] : rule.shapes));
   const isMissing = ({ step }: MessageShape): boolean =>
-    step !== undefined && step.kind !== 'nack' && !step.isReceived && !kinds.has(step.kind);
+    PROFILE_TEXTS[profile].hasValues &&
+    step !== undefined &&
+    step.kind !== 'nack' &&
+    !step.isReceived &&
+    !kinds.has(step.kind);
   return shapes
     .filter((shape) => mapped.length === 0 || unreadable.includes(shape) || isMissing(shape))
     .slice(0, MAX_LISTED_SHAPES)
-    .map(({ sample }) => toPrintable(sample.replace(/\s+/g, ' ').slice(0, MAX_COMMENT_SAMPLE_LENGTH)));
+    .map(({ sample }) =>
+      toPrintable(sample.replace(/\s+/g, ' ').slice(0, MAX_COMMENT_SAMPLE_LENGTH)),
+    );
 }
 
 /** `shapes` must be sorted by descending frequency. */
@@ -259,5 +269,5 @@ export function draftMap(shapes: readonly MessageShape[], format: LogFormat): Dr
     ...lines,
     ...unusedShapeLines(shapes, rules),
   ].join('\n');
-  return { yaml, unmapped: unmappedSamples(shapes, rules) };
+  return { yaml, unmapped: unmappedSamples(shapes, draft) };
 }

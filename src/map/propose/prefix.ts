@@ -4,7 +4,8 @@ import { escapeLiteral, withoutColours } from './tokens.js';
 import { ROLE_NAME, guessStep } from './vocabulary.js';
 
 const LEVEL = /^(?:trace|debug|info|notice|warn(?:ing)?|error|fatal):?$/i;
-const UPPER_CASE_LEVEL = /^(?:level=\w+|\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR)\W*)$/;
+const UPPER_CASE_LEVEL =
+  /^(?:level=\w+|(?:DEBUG|INFO|WARNING):[\w.]+:|\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR)\W*)$/;
 const CALENDAR_WORD =
   /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|UTC|[AP]M),?$/;
 /** The `program[pid]:` that ends a syslog prefix. */
@@ -25,7 +26,10 @@ interface Chunk {
 
 const NUMBERED_NODE =
   '(?:node|server|process|replica|peer|member|acceptor|proposer|learner)(?: ?id)?[ =#_-]?(?:[A-Za-z]?[0-9]+|[A-Z]\\b)';
-const PIECE = new RegExp(`${NUMBERED_NODE}:?(?= )|\\S+?\\](?=\\[)|\\S+`, 'gi');
+const PIECE = new RegExp(
+  `(?:DEBUG|INFO|WARNING):[\\w.]+:|${NUMBERED_NODE}:?(?= )|\\S+?\\](?=\\[)|\\S+`,
+  'gi',
+);
 
 /** Splits between tags, and at white space outside brackets, but not within `Node 3`. */
 function chunksOf(line: string): Chunk[] {
@@ -59,17 +63,20 @@ function afterLevel(chunks: readonly Chunk[]): readonly Chunk[] {
 /** The role that logs a line shows whether the step is its own or a message that it received. */
 const isRoleTag = (text: string): boolean =>
   text.search(ROLE_NAME) === Number(text.startsWith('[')) && !text.includes('::');
-const isStepTag = (text: string): boolean => guessStep(`${text} promise`)?.kind === 'nack' || guessStep(text) !== undefined;
+const isStepTag = (text: string): boolean =>
+  guessStep(`${text} promise`)?.kind === 'nack' || guessStep(text) !== undefined;
 
 function startsMessage(text: string, nextText = ''): boolean {
   if ([LEVEL, CALENDAR_WORD, LOGGER_ASSIGNMENT].some((pattern) => pattern.test(text))) return false;
-  if (BRACKETED_TERM.test(text) || isRoleTag(text) || /^(?:<-+|\{["']\w+["']:.*)$/.test(text)) return true;
+  if (BRACKETED_TERM.test(text) || isRoleTag(text) || /^(?:<-+|\{["']\w+["']:.*)$/.test(text))
+    return true;
   const isTag = /^\[[A-Za-z][\w -]*\]:?$/.test(text);
   if (isTag && (guessStep(`${text} promise`)?.isReceived === true || isStepTag(text))) return true;
   const isLoggerName = /^[-|]$/.test(nextText) && guessStep(text) === undefined;
   if (MESSAGE_WORD.test(text)) return !isLoggerName;
   const [, callName, methodName] = CALL_NAME.exec(text) ?? [];
-  return guessStep(callName ?? methodName ?? '') !== undefined;
+  const name = callName ?? methodName ?? '';
+  return guessStep(name) !== undefined || name.search(ROLE_NAME) >= 0;
 }
 
 const DIRECTION =
@@ -120,7 +127,9 @@ export function guessNodeNames(lines: readonly string[]): string[] {
     );
     if (chunk === undefined) continue;
     namedLineCount++;
-    const message = line.slice(chunk.offset + chunk.text.length).replace(/^\S+|[0-9]+(?:\.\w+)?/g, '0');
+    const message = line
+      .slice(chunk.offset + chunk.text.length)
+      .replace(/^\S+|[0-9]+(?:\.\w+)?/g, '0');
     const names = nodesByMessage.get(message) ?? new Set();
     nodesByMessage.set(message, names.add(nodeNameIn(chunk.text)!));
   }
@@ -140,7 +149,10 @@ export function guessNodeNames(lines: readonly string[]): string[] {
 export function guessSharedNodeNames(linesByFile: ReadonlyMap<string, string[]>): string[] {
   const nodes = guessNodeNames([...linesByFile.values()].flat());
   const tagsByFile = [...linesByFile.values()].map(
-    (lines) => new Set(lines.flatMap((line) => nodeChunksOf(chunksOf(line)).map(({ text }) => nodeNameIn(text)))),
+    (lines) =>
+      new Set(
+        lines.flatMap((line) => nodeChunksOf(chunksOf(line)).map(({ text }) => nodeNameIn(text))),
+      ),
   );
   const isNoNode = (name: string): boolean =>
     tagsByFile.filter((tags) => tags.has(name)).length > 1 &&
@@ -152,5 +164,5 @@ export function guessSharedNodeNames(linesByFile: ReadonlyMap<string, string[]>)
 export function nodePrefixPattern(nodes: readonly string[]): string {
   const names = new Set(nodes.map((node) => escapeLiteral(node).replace(/[0-9]+/g, '[0-9]+')));
   const end = nodes.every((node) => /[0-9]$| /.test(node)) ? '\\b' : '[\\]:]';
-  return `(?:^|[\\s[]|%{colour})(?<at>${[...names].join('|')})${end}`;
+  return `(?:^|[\\s[:]|%{colour})(?<at>${[...names].join('|')})${end}`;
 }

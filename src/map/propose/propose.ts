@@ -2,9 +2,10 @@
  * Drafts a map for log files that no built-in map fits, without knowledge of any particular system.
  *
  * fields.ts guesses the file format, prefix.ts and tokens.ts take a line apart, shapes.ts groups the
- * messages, roles.ts and rules.ts guess their meaning (raft-rules.ts for Raft), and draft.ts writes
- * the YAML. compounds.ts and ballot-layout.ts keep a ballot whole, and phrases.ts and value-tails.ts
- * a value.
+ * messages, roles.ts and candidates.ts guess their meaning, rules.ts (raft-rules.ts for Raft) drafts
+ * the rules, and draft.ts writes the YAML.
+ *
+ * compounds.ts and ballot-layout.ts keep a ballot whole, and phrases.ts and value-tails.ts a value.
  */
 
 import { basename } from 'node:path';
@@ -50,7 +51,10 @@ async function sampleRecords(
   const sample = new Map<string, LogRecord[]>();
   let recordCount = 0;
   for await (const { fileNode, records } of recordsOf(openLogs, format)) {
-    sample.set(fileNode, [...(sample.get(fileNode) ?? []), ...records.slice(0, FORMAT_SAMPLE_RECORDS)]);
+    sample.set(fileNode, [
+      ...(sample.get(fileNode) ?? []),
+      ...records.slice(0, FORMAT_SAMPLE_RECORDS),
+    ]);
     recordCount += records.length;
     if (recordCount >= FORMAT_SAMPLE_RECORDS) break;
   }
@@ -67,9 +71,16 @@ async function guessFormat(openLogs: OpenLogs): Promise<LogFormat> {
   const fields =
     input === 'lines'
       ? null
-      : guessFieldRoles([...(await sampleRecords(openLogs, { source: { input } })).values()].flat());
+      : guessFieldRoles(
+          [...(await sampleRecords(openLogs, { source: { input } })).values()].flat(),
+        );
   return fields === null
-    ? { input: 'lines', fields, begin: guessRecordStart(lines), nodes: guessSharedNodeNames(linesByFile) }
+    ? {
+        input: 'lines',
+        fields,
+        begin: guessRecordStart(lines),
+        nodes: guessSharedNodeNames(linesByFile),
+      }
     : { input, fields, begin: undefined, nodes: [] };
 }
 

@@ -18,6 +18,7 @@ export type Roles = Partial<Record<Role, RoleGuess>>;
 /** The types that each role can have, in the order in which the roles are assigned. */
 const TYPES_BY_ROLE: readonly (readonly [Role, readonly DataType[]])[] = [
   ['ballot', ['int', 'pair', 'timeuuid']],
+  ['owner', ['int', 'text']],
   ['from', ['int']],
   ['slot', ['int', 'list']],
   ['key', ['int', 'quoted', 'text']],
@@ -95,7 +96,8 @@ export class RoleGuesser {
       unassigned = unassigned.filter((variable) => variable !== best.variable);
     }
     const variable = unassigned.find(
-      ({ tokenIndex = -1, type }) => tokens[tokenIndex]?.pattern === PHRASE && type === 'text',
+      ({ tokenIndex = -1, label }) =>
+        tokens[tokenIndex]?.pattern === PHRASE && labelConfidence(label, 'value') === 0,
     );
     const reason = 'has no label, but also occurs as a value in other lines';
     if (variable !== undefined)

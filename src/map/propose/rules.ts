@@ -1,22 +1,21 @@
-/** Selects the messages that best stand for each protocol step, and drafts a map rule for each. */
+/** Drafts a map rule for each message that stands for a protocol step. */
 
 import { compilePattern } from '../syntax/patterns.js';
-import { type BallotLayout, guessBallotLayout, partLabelsOf } from './ballot-layout.js';
+import { type BallotLayout, partLabelsOf, splitByBallots } from './ballot-layout.js';
+import {
+  type Candidate,
+  isCaptured,
+  isMixed,
+  isPhaseOne,
+  selectSteps,
+  withSlotlessVotesAsPromises,
+} from './candidates.js';
 import { shortestPattern } from './message-pattern.js';
 import { type RoleGuess, type Roles, RoleGuesser } from './roles.js';
 import type { MessageShape } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 import { withTrimmedValues } from './value-tails.js';
-import { type Role, type StepKind, CONFIDENCE, guessStep, labelConfidence } from './vocabulary.js';
-
-export interface Candidate {
-  readonly shape: MessageShape;
-  readonly kind: StepKind;
-  readonly isReceived: boolean;
-  readonly roles: Roles;
-  /** The pattern of the text to remove from the value. */
-  readonly strip?: string | undefined;
-}
+import { type Role, type StepKind, CONFIDENCE, guessStep } from './vocabulary.js';
 
 export type Template = string | readonly Template[];
 export type DraftEvent = Readonly<Record<string, Template>>;
@@ -40,6 +39,8 @@ export interface DraftRules {
   readonly stepMeanings: Readonly<Record<string, string>>;
   /** The template of the trace key, if every event has a key and none has a slot. */
   readonly trace: string | undefined;
+  /** The pattern of the acceptors' names, if they are named after their role. */
+  readonly acceptors?: string | undefined;
   readonly ballots: 'integer' | 'numbers' | 'timeuuid';
 }
 
@@ -50,76 +51,7 @@ const STEP_MEANINGS: Readonly<Record<StepKind, string>> = {
   accepted: 'votes as acceptor',
   decided: 'learns the chosen value',
 };
-const STEP_KINDS = Object.keys(STEP_MEANINGS) as readonly StepKind[];
 const MAX_RULES_PER_STEP = 3;
-/** An event is useless without its slot, so a labelled slot outweighs all other evidence. */
-const SLOT_BONUS = 10;
-
-const isPhaseOne = (kind: StepKind): boolean => kind === 'prepare' || kind === 'promise';
-
-/** A line that starts with addresses or pointers usually comes from the network layer. */
-function scoreOf(candidate: Candidate): number {
-  const startsWithNoise = candidate.shape.variables[0]?.type === 'noise';
-  return Math.max(0, evidenceOf(candidate) - (startsWithNoise ? 0.5 : 0));
-}
-
-function evidenceOf({ kind, roles: { ballot, slot, value } }: Candidate): number {
-  if (isPhaseOne(kind)) return ballot?.confidence ?? 0;
-  const slotConfidence = slot?.confidence ?? 0;
-  const bonus = slotConfidence > CONFIDENCE.unlabelled ? SLOT_BONUS : 0;
-  const score = bonus + slotConfidence + (ballot?.confidence ?? 0);
-  return score === 0 && kind === 'decided' && value !== undefined ? 1 : score;
-}
-
-function bestOf(candidates: readonly Candidate[]): Candidate[] {
-  const bestScore = candidates.reduce((best, candidate) => Math.max(best, scoreOf(candidate)), 1);
-  return candidates.filter((candidate) => scoreOf(candidate) === bestScore);
-}
-
-/** Some systems say that an acceptor "accepts" a ballot when it promises it. Such lines lack a slot. */
-function withSlotlessVotesAsPromises(candidates: readonly Candidate[]): readonly Candidate[] {
-  const sent = candidates.filter(({ isReceived }) => !isReceived);
-  if (
-    sent.some(({ kind, roles }) => kind === 'promise' && roles.ballot !== undefined) ||
-    !sent.some(({ kind, roles }) => kind === 'accepted' && roles.slot !== undefined)
-  )
-    return candidates;
-  return candidates.map((candidate) =>
-    candidate.kind === 'accepted' && (candidate.roles.slot ?? candidate.roles.value) === undefined
-      ? { ...candidate, kind: 'promise' }
-      : candidate,
-  );
-}
-
-/** Integers cannot be ordered among UUIDs, so a system with UUID ballots has no integer ballots. */
-function withComparableBallots(candidates: readonly Candidate[]): readonly Candidate[] {
-  const typeOf = ({ roles }: Candidate): string | undefined => roles.ballot?.variable.type;
-  return candidates.some((candidate) => typeOf(candidate) === 'timeuuid')
-    ? candidates.filter((candidate) => (typeOf(candidate) ?? 'timeuuid') === 'timeuuid')
-    : candidates;
-}
-
-/** An acceptor's "accept" is its vote, unless it logs its votes in other words. */
-function withoutAcceptRequests(candidates: readonly Candidate[]): readonly Candidate[] {
-  const votes = candidates.filter(({ kind, isReceived }) => kind === 'accepted' && !isReceived);
-  const requests = votes.filter(({ shape }) => shape.step!.keyword === 'accept');
-  return requests.length < votes.length
-    ? candidates.filter((candidate) => !requests.includes(candidate))
-    : candidates;
-}
-
-/** A received message is the sender's action, except that a node learns a value by receiving it. */
-function selectEvents(candidates: readonly Candidate[]): Candidate[] {
-  return STEP_KINDS.flatMap((kind) =>
-    (kind === 'decided' ? [false, true] : [false]).flatMap((isReceived) =>
-      bestOf(candidates.filter((other) => other.kind === kind && other.isReceived === isReceived)),
-    ),
-  );
-}
-
-const isCaptured = (guess: RoleGuess | undefined): boolean =>
-  guess?.variable.tokenIndex !== undefined;
-
 class RuleDrafter {
   /** The names of all JSON fields and CSV columns. A capture must not hide one of them. */
   private readonly fieldNames: ReadonlySet<string>;
@@ -151,9 +83,12 @@ class RuleDrafter {
   private templateOf(role: Role, roles: Roles): string {
     const names = this.partNamesOf(roles.ballot);
     const { order, slot } = this.layout;
-    if (role === 'slot' && slot !== undefined && roles.slot === undefined) return `{${names[slot]!}}`;
+    if (role === 'slot' && slot !== undefined && roles.slot === undefined)
+      return `{${names[slot]!}}`;
     if (role !== 'ballot') return `{${this.nameOf(role, roles[role])}}`;
-    return (names.length === 1 ? [0] : order).map((index) => `{${names[index]!}}`).join('.');
+    const parts = (names.length === 1 ? [0] : order).map((index) => names[index]!);
+    if (roles.owner !== undefined) parts.push(this.nameOf('owner', roles.owner));
+    return parts.map((name) => `{${name}}`).join('.');
   }
 
   nameOf(role: Role, guess?: RoleGuess): string {
@@ -173,12 +108,18 @@ class RuleDrafter {
       const guess = roles[role];
       event[role] = this.templateOf(role, roles);
       const isInBallot = role === 'slot' && this.layout.slot !== undefined && 'ballot' in roles;
-      const fallback = isInBallot ? 'is a part of the ballot' : 'is not in this line; the last captured one is used';
+      const fallback = isInBallot
+        ? 'is a part of the ballot'
+        : 'is not in this line; the last captured one is used';
       guesses.push(`The ${role === 'from' ? 'first slot' : role} ${guess?.reason ?? fallback}.`);
     }
     if (this.hasSlots && usedRoles.length === 1 && isPhaseOne(kind))
       guesses.push(`The ${kind} covers all slots. Otherwise add "slot" or "from".`);
-    const match = this.patternOf(candidate, this.hasKeys ? [...usedRoles, 'key'] : usedRoles);
+    const match = this.patternOf(candidate, [
+      ...usedRoles,
+      'owner',
+      ...(this.hasKeys ? ['key' as const] : []),
+    ]);
     const strip = usedRoles.includes('value') &&
       candidate.strip !== undefined && { strip: { [this.nameOf('value')]: candidate.strip } };
     const rule = { shapes: [shape], match, ...strip, events: [event], guesses };
@@ -268,43 +209,6 @@ function guardRules(shapes: readonly MessageShape[], rules: readonly DraftRule[]
     .map((shape) => skipRule(shape, 'This line is a refusal or a receipt, and so no event.'));
 }
 
-/** A field that makes some records of one message refusals or receipts. */
-const OUTCOME_FIELD = /(?:^|\.)(?:ok|success|granted|promised|accepted|status|result|dir|direction)$/;
-const isMixed = ({ shape }: Candidate): boolean =>
-  shape.variables.some(
-    ({ label, tokenIndex, values }) =>
-      tokenIndex === undefined &&
-      OUTCOME_FIELD.test(label) &&
-      values.values().some((text) => /^(?:false|in|rx|re?cv|receiv|rej|nack|fail)/i.test(text)),
-  );
-
-/** Separates the steps whose ballots can be read whole and in one order from the others. */
-function splitByBallots(
-  steps: readonly Candidate[],
-  shapes: readonly MessageShape[],
-): { layout: BallotLayout; unsure: Candidate[] } {
-  const withBallot = steps.filter(({ roles }) => 'ballot' in roles);
-  const partCount = partLabelsOf(
-    withBallot.find(({ kind, roles }) => isPhaseOne(kind) && roles.ballot!.variable.type === 'pair') ??
-      withBallot.find(({ roles }) => roles.ballot!.variable.type === 'pair') ??
-      withBallot[0] ?? { roles: {} },
-  ).length;
-  const alike = withBallot.filter((step) => partLabelsOf(step).length === partCount);
-  const mentionsSlots = shapes.some(({ tokens }) =>
-    tokens.some(({ text }) => /^block/i.test(text) || labelConfidence(text, 'slot') === CONFIDENCE.clear),
-  );
-  const layout = guessBallotLayout(alike, mentionsSlots);
-  if (layout === undefined) return { layout: { names: ['ballot'], order: [0] }, unsure: [...steps] };
-  // A template cannot take apart a field that holds the ballot as text.
-  const isReordered = layout.slot !== undefined || layout.order.some((part, index) => part !== index);
-  const isText = ({ roles: { ballot } }: Candidate): boolean =>
-    !isCaptured(ballot) && ballot!.variable.partFields === undefined;
-  return {
-    layout,
-    unsure: withBallot.filter((step) => !alike.includes(step) || (isReordered && isText(step))),
-  };
-}
-
 /** Drafting a rule compares it with every shape, so only the most frequent shapes are considered. */
 const MAX_STEP_SHAPES = 500;
 
@@ -320,14 +224,20 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
       )
       .slice(0, MAX_STEP_SHAPES),
   );
-  const steps = selectEvents(withComparableBallots(withoutAcceptRequests(candidates)));
+  const steps = selectSteps(candidates);
   const { layout, unsure } = splitByBallots(steps, shapes);
-  const selected = withTrimmedValues(steps.filter((step) => !unsure.includes(step) && !isMixed(step)));
+  const selected = withTrimmedValues(
+    steps.filter((step) => !unsure.includes(step) && !isMixed(step)),
+  );
   const hasSlotInBallot = layout.slot !== undefined;
-  const hasSlots = hasSlotInBallot || selected.some(({ roles }) => (roles.slot ?? roles.from) !== undefined);
+  const hasSlots =
+    hasSlotInBallot || selected.some(({ roles }) => (roles.slot ?? roles.from) !== undefined);
   const ballotSources = candidates.filter(
     ({ isReceived, roles, roles: { ballot } }) =>
-      isReceived && isCaptured(ballot) && ballot!.confidence === CONFIDENCE.clear && partLabelsOf({ roles }).length === layout.names.length,
+      isReceived &&
+      isCaptured(ballot) &&
+      ballot!.confidence === CONFIDENCE.clear &&
+      partLabelsOf({ roles }).length === layout.names.length,
   );
   const isAvailable = (role: Role, { roles }: Candidate, sources: readonly Candidate[]): boolean =>
     role in roles || sources.some((source) => isCaptured(source.roles[role]));
@@ -338,7 +248,10 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
       (candidate.kind === 'decided'
         ? hasBallots
         : isAvailable('ballot', candidate, [...selected, ...ballotSources])) &&
-      (!hasSlots || hasSlotInBallot || isPhaseOne(candidate.kind) || isAvailable('slot', candidate, selected)),
+      (!hasSlots ||
+        hasSlotInBallot ||
+        isPhaseOne(candidate.kind) ||
+        isAvailable('slot', candidate, selected)),
   );
   const hasKeys = !hasSlots && events.length > 0 && events.every(({ roles }) => 'key' in roles);
   const drafter = new RuleDrafter(shapes, hasSlots, hasKeys, layout);
@@ -352,28 +265,54 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
       .filter((candidate) => !events.some(({ shape }) => shape === candidate.shape))
       .map((candidate) => drafter.ballotRule(candidate)),
   ]);
-  const unreadableRules = steps
-    .filter((step) => unsure.includes(step) || isMixed(step))
-    .map((step) => ({
-      ...skipRule(step.shape, 'Replace "unreadable" by the events of this line.'),
-      unreadable: isMixed(step)
-        ? 'A field seems to mark some of these records as refusals or receipts.'
-        : 'The draft cannot tell what the parts of this ballot mean.',
+  const unreadable = (reason: string, lines: readonly Candidate[]): DraftRule[] =>
+    lines.map(({ shape }) => ({
+      ...skipRule(shape, 'Replace "unreadable" by the events of this line.'),
+      unreadable: reason,
     }));
+  const isOutcome = ({ kind }: Candidate): boolean => kind === 'accepted' || kind === 'decided';
+  // Promises alone must not make a run pass whose votes and decisions were not read.
+  const unread = candidates.filter(
+    (line) =>
+      isOutcome(line) && !line.isReceived && !unsure.some(({ shape }) => shape === line.shape),
+  );
+  // A value that ends its pattern would also take in the rest of a longer message.
+  const isOpenEnded = ({ match }: DraftRule): number =>
+    Number(/%\{phrase[:\w]*\}\\s\*\$$/.test(match));
   return {
-    rules: [...unreadableRules, ...guardRules(shapes, rules), ...rules],
+    rules: [
+      ...unreadable('The draft cannot tell what the parts of this ballot mean.', unsure),
+      ...unreadable(
+        'A field marks some of these records as refusals or receipts.',
+        steps.filter(isMixed),
+      ),
+      ...guardRules(shapes, rules),
+      ...rules.toSorted((a, b) => isOpenEnded(a) - isOpenEnded(b)),
+      ...unreadable(
+        'The draft cannot find the fields of this vote or decision.',
+        events.length === 0 || events.some(isOutcome) ? [] : unread.slice(0, MAX_RULES_PER_STEP),
+      ),
+    ],
+    acceptors: acceptorPatternOf(events),
     profile: hasSlots || events.length === 0 ? 'multi' : 'synod',
     stepMeanings: STEP_MEANINGS,
     trace: hasKeys ? `{${drafter.nameOf('key', events[0]!.roles.key)}}` : undefined,
-    ballots: ballotOrderOf(
-      ballots.length > 0 ? ballots : ballotSources.map(({ roles }) => roles.ballot!),
-    ),
+    ballots: events.some(({ roles }) => 'owner' in roles)
+      ? 'numbers'
+      : ballotOrderOf(
+          ballots.length > 0 ? ballots : ballotSources.map(({ roles }) => roles.ballot!),
+        ),
   };
+}
+
+function acceptorPatternOf(events: readonly Candidate[]): string | undefined {
+  const voters = events
+    .filter(({ kind }) => kind === 'promise' || kind === 'accepted')
+    .flatMap(({ shape }) => shape.lines.map(({ node }) => /^acceptor/i.exec(node)?.[0]));
+  return new Set(voters).size === 1 && voters[0] !== undefined ? `^${voters[0]}` : undefined;
 }
 
 function ballotOrderOf(ballots: readonly RoleGuess[]): DraftRules['ballots'] {
   if (ballots.some(({ variable }) => variable.type === 'timeuuid')) return 'timeuuid';
-  return ballots.some(({ variable }) => variable.type === 'pair')
-    ? 'numbers'
-    : 'integer';
+  return ballots.some(({ variable }) => variable.type === 'pair') ? 'numbers' : 'integer';
 }

@@ -86,7 +86,8 @@ export class MessageShapes {
     shape.followsWord ||= /(?:[A-Za-z]|\b[0-9a-f]{12,}) $/.test(text.slice(0, offset));
     for (const [label, value] of Object.entries(fields)) {
       const isKnown = shape.variables.some(
-        (known) => known.tokenIndex === undefined && (known.partFields ?? [known.label]).includes(label),
+        (known) =>
+          known.tokenIndex === undefined && (known.partFields ?? [known.label]).includes(label),
       );
       if (value === '' || label === this.messageField || isKnown) continue;
       const variable = variableOf(label, fields);

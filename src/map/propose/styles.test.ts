@@ -47,7 +47,8 @@ async function* yieldOne<T>(item: T): AsyncGenerator<T> {
   yield item;
 }
 async function* open(logs: Logs): AsyncGenerator<LogFile> {
-  for (const [file, text] of Object.entries(logs)) yield { file, input: yieldOne(Buffer.from(text)) };
+  for (const [file, text] of Object.entries(logs))
+    yield { file, input: yieldOne(Buffer.from(text)) };
 }
 
 async function expectTwins(
@@ -56,26 +57,48 @@ async function expectTwins(
   [value, other] = ['red', 'blue'],
   file?: string,
 ): Promise<void> {
-  for (const [last, verdict] of [[value, 'conforms'], [other, 'unsafe']] as const) {
+  for (const [last, verdict] of [
+    [value, 'conforms'],
+    [other, 'unsafe'],
+  ] as const) {
     const logs = runOf(wording, ballot, [value, last], file);
     const { yaml } = (await proposeMap(() => open(logs)))!;
     const map = readMap(yaml, 'draft');
     const events = [...(await mapLogs(map, open(logs))).traces.values()].flat();
     const stepsOf = (kind: string): number =>
-      new Set(events.filter((event) => event.kind === kind).map(({ at, ballot: b }) => `${at} ${b}`)).size;
+      new Set(
+        events.filter((event) => event.kind === kind).map(({ at, ballot: b }) => `${at} ${b}`),
+      ).size;
     expect(['prepare', 'promise', 'accept', 'accepted'].map(stepsOf), yaml).toEqual([3, 6, 3, 6]);
     expect((await checkLogs(map, logs)).get('')?.verdict, yaml).toBe(verdict);
   }
 }
 
-const ballotOf = (form: string): Ballot => (round, owner) =>
-  form.replace('$R', String(round)).replace('$O', String(owner));
+const ballotOf =
+  (form: string): Ballot =>
+  (round, owner) =>
+    form.replace('$R', String(round)).replace('$O', String(owner));
 
 describe('a draft gives a safe run and its unsafe twin their verdicts', () => {
   it.each([
-    '($R, $O)', '($O, $R)', '<$R,$O>', '[$R, $O]', '$R.$O', '$O.$R', '$R:n$O', 'n$O:$R', '$R-M$O', '$R_$O',
-    "($R, 'node-$O')", 'Ballot{num=$R, pid=$O}', 'BallotNum(pid=$O, seq=$R)', 'Ballot { n: $R, node_id: $O }',
-    "{'num': $R, 'pid': $O}", '{"id":$O,"round":$R}', '<$R, $O, 0>',
+    '($R, $O)',
+    '($O, $R)',
+    '<$R,$O>',
+    '[$R, $O]',
+    '$R.$O',
+    '$O.$R',
+    '$R:n$O',
+    'n$O:$R',
+    '$R-M$O',
+    '$R_$O',
+    "($R, 'node-$O')",
+    'Ballot{num=$R, pid=$O}',
+    'BallotNum(pid=$O, seq=$R)',
+    'Ballot { n: $R, node_id: $O }',
+    "{'num': $R, 'pid': $O}",
+    '{"id":$O,"round":$R}',
+    '<$R, $O, 0>',
+    '$R proposer=n$O',
   ])('with the ballot %s', (form) => expectTwins(PLAIN, ballotOf(form)));
 
   it.each([
@@ -113,8 +136,32 @@ describe('a draft gives a safe run and its unsafe twin their verdicts', () => {
   it.each<[string, Wording]>([
     ['sentences', SENTENCES],
     ['tags', TAGS],
-    ['dictionaries', sentAndReceived((type, hasValue) => `{'type': '${type}', 'ballot': $B${hasValue ? ", 'value': '$V'" : ''}}`)],
-    ['calls', sentAndReceived((type, hasValue) => `${type}(ballot=$B${hasValue ? ', value=$V' : ''})`)],
+    [
+      'positional fields',
+      ['PREPARE $B', 'PROMISE $B <0,0> None', 'ACCEPT $B $V', 'ACCEPTED $B $V', 'DECIDE $B $V'].map(
+        (line) => `Sending ${line} to P$P`,
+      ) as never,
+    ],
+    [
+      'short labels',
+      [
+        'PREPARE n=$B',
+        'PROMISE n=$B\n><- n$P PROMISE n=$B',
+        'ACCEPT n=$B v=$V took 3ms',
+        'ACCEPTED n=$B v=$V',
+        '*** DECIDED v=$V ***',
+      ],
+    ],
+    [
+      'dictionaries',
+      sentAndReceived(
+        (type, hasValue) => `{'type': '${type}', 'ballot': $B${hasValue ? ", 'value': '$V'" : ''}}`,
+      ),
+    ],
+    [
+      'calls',
+      sentAndReceived((type, hasValue) => `${type}(ballot=$B${hasValue ? ', value=$V' : ''})`),
+    ],
     [
       'answers and mixed quotes',
       [
@@ -127,21 +174,29 @@ describe('a draft gives a safe run and its unsafe twin their verdicts', () => {
     ],
   ])('with steps as %s', (_, wording) => expectTwins(wording));
 
-  it.each(['[Node $N] ', 'Node $N: ', '12:00:01 INFO server $N ', '[n$N]'])(
+  it.each(['[Node $N] ', 'Node $N: ', '12:00:01 INFO server $N ', 'INFO:root:Node $N ', '[n$N]'])(
     'with the prefix %j in one file for all nodes',
     async (prefix) => {
       for (const wording of prefix.endsWith(' ') ? [SENTENCES, TAGS] : [TAGS])
-        await expectTwins(wording.map((lines) => lines.replace(/^>?/gm, `$&${prefix}`)) as never, PAIR, undefined, 'all.log');
+        await expectTwins(
+          wording.map((lines) => lines.replace(/^>?/gm, `$&${prefix}`)) as never,
+          PAIR,
+          undefined,
+          'all.log',
+        );
     },
   );
 
-  it.each(['[$O, $R]', '{"pid":$O,"seq":$R}', '"$R-M$O"'])('with the ballot %s in JSON lines', (form) =>
-    expectTwins(
-      ['prepare', 'promise', 'accept', 'accepted', 'decided'].map(
-        (event, step) => `{"node":"n$N","event":"${event}","ballot":$B${step > 1 ? ',"value":"$V"' : ''}}`,
-      ) as never,
-      ballotOf(form),
-    ),
+  it.each(['[$O, $R]', '{"pid":$O,"seq":$R}', '"$R-M$O"'])(
+    'with the ballot %s in JSON lines',
+    (form) =>
+      expectTwins(
+        ['prepare', 'promise', 'accept', 'accepted', 'decided'].map(
+          (event, step) =>
+            `{"node":"n$N","event":"${event}","ballot":$B${step > 1 ? ',"value":"$V"' : ''}}`,
+        ) as never,
+        ballotOf(form),
+      ),
   );
 });
 
@@ -150,7 +205,9 @@ describe('a ballot whose third part varies', () => {
     const [first, second] = ['red', 'blue'].map((value, depth) =>
       runOf(PLAIN, ballotOf(form.replace('$D', String(depth))), [value, value]),
     );
-    return Object.fromEntries(Object.keys(first!).map((file) => [file, first![file]! + note + second![file]!]));
+    return Object.fromEntries(
+      Object.keys(first!).map((file) => [file, first![file]! + note + second![file]!]),
+    );
   };
 
   it.each([

@@ -62,7 +62,7 @@ const LABEL_SUFFIX = /^(?:id|no|num|number)$/i;
 const QUOTED_KEY = /^["']\w+["']:/;
 const TYPE_LABEL = /^(?:\w+_)?(?:type|kind|action|event|phase)$/i;
 /** A value may follow these words without a label. */
-const DECISION = /\b(?:decided|learned|learnt|chosen|reached)(?: on)?:? $/i;
+const DECISION = /\b(?:decided|learned|learnt|chosen|reached|consensus(?=:))(?: on)?:? $/i;
 export const PHRASE = '%{phrase}';
 
 export const withoutColours = (text: string): string =>
@@ -106,7 +106,9 @@ export function dataTypeOf(text: string, label = ''): DataType {
 
 /** Reads the unquoted text after a label such as `value=` or `key `. */
 function labelledTextAt(message: string, offset: number, label: string): Token | undefined {
-  if (labelConfidence(label, 'value') + labelConfidence(label, 'key') === 0) return undefined;
+  const isOwner = labelConfidence(label, 'owner') > 0 && message[offset - 1] === '=';
+  if (!isOwner && labelConfidence(label, 'value') + labelConfidence(label, 'key') === 0)
+    return undefined;
   const text = textAt(BARE_TEXT.expression, message, offset);
   if (text === undefined || /^[=:(#"']/.test(text)) return undefined;
   const followsSeparator = /[=:] ?$/.test(message.slice(0, offset));
@@ -124,16 +126,19 @@ function phraseTokenAt(
 ): Token | undefined {
   const [before, rest] = [message.slice(0, offset), message.slice(offset)];
   const confidence = labelConfidence(label, 'value');
-  const isValue =
-    confidence === CONFIDENCE.clear
-      ? /[=: ]$/.test(before) && /^[^\s=:#"']/.test(rest)
-      : (DECISION.test(before) || (confidence > 0 && /[=:] ?$/.test(before))) &&
-        /^[A-Za-z]\w*\b(?![=:])/.test(rest) &&
-        labelConfidence(/^\w+/.exec(rest)![0], 'value') === 0 &&
-        guessStep(/^\w+/.exec(rest)![0]) === undefined;
+  const [word = ''] = /^[A-Za-z]\w*\b(?![=:])/.exec(rest) ?? [];
+  const isPlainWord = confidence === CONFIDENCE.clear && !/_|[a-z][A-Z]/.test(label);
+  const isLabelled = confidence > 0 && (isPlainWord ? /[=: ]$/ : /[=:] ?$/).test(before);
+  const followsBallot = tokens.at(-2)?.type === 'pair' && before.endsWith(' ');
+  const isUnlabelled =
+    word !== '' && labelConfidence(word, 'value') === 0 && (followsBallot || DECISION.test(before));
+  if (isLabelled ? /^[\s=:#"']/.test(rest) : !isUnlabelled) return undefined;
   const labels = [...tokens.flatMap((token) => token.label ?? []), label];
-  const text = isValue ? phraseAt(rest, labels) : '';
-  if (text === '') return undefined;
+  const text = phraseAt(rest, labels);
+  // Without a clear label, a step or a refusal is a part of the sentence.
+  const isProse = guessStep(text) !== undefined || guessStep(`commit ${text}`)?.kind === 'nack';
+  const isAside = followsBallot && guessStep(`commit ${text}`)?.isReceived === true;
+  if (text === '' || (confidence < CONFIDENCE.clear && (isProse || isAside))) return undefined;
   return { text, pattern: PHRASE, type: dataTypeOf(text) === 'noise' ? 'noise' : 'text' };
 }
 
@@ -187,7 +192,11 @@ export function tokenize(message: string, nodes: readonly string[] = []): Token[
       label = '';
     } else if (word !== undefined) {
       tokens.push(wordToken(word, nodes));
-      if (!LABEL_SUFFIX.test(word) || labelConfidence(label, 'ballot') + labelConfidence(label, 'slot') < CONFIDENCE.ambiguous) label = word;
+      if (
+        !LABEL_SUFFIX.test(word) ||
+        labelConfidence(label, 'ballot') + labelConfidence(label, 'slot') < CONFIDENCE.ambiguous
+      )
+        label = word;
     } else {
       tokens.push({ text: character, pattern: escapeLiteral(character) });
       if (!LABEL_SEPARATOR.test(character)) label = '';

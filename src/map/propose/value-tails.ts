@@ -3,15 +3,13 @@
  * value only if the lines of the other steps have them too.
  */
 
+import type { Candidate } from './candidates.js';
 import { CONNECTOR } from './phrases.js';
-import type { Candidate } from './rules.js';
 import { textOf } from './shapes.js';
 import { escapeLiteral } from './tokens.js';
 
-const TAIL_START = new RegExp(
-  `,? (?:${CONNECTOR})\\b|[,;]? \\w+[=:]|[,;] | [^\\w\\s]|[.!]+$`,
-  'g',
-);
+const TAIL_START = /,? [A-Za-z]+\b[=:]?|[,;] | [^\w\s]|[.!]+$/g;
+const PLAIN_WORD = new RegExp(`^ (?!(?:${CONNECTOR})\\\\b)\\w+\\\\b`);
 const QUOTES = `^["']|["']$`;
 
 interface Reading {
@@ -20,6 +18,8 @@ interface Reading {
   readonly values: ReadonlySet<string>;
   /** False if one node has two values for one ballot and slot. */
   readonly isConsistent: boolean;
+  /** True if the cut is at an ordinary word. Two such cuts could make different values equal. */
+  readonly isArbitrary: boolean;
 }
 
 /** Returns the ways to read the values of one message, those that keep the most first. */
@@ -41,7 +41,12 @@ function readingsOf({ shape, roles: { ballot, slot, value } }: Candidate): Readi
     const isConsistent = proposals
       .values()
       .every((lines) => new Set(lines.map((line) => read(textOf(line, value!.variable)))).size < 2);
-    return { strip, values: new Set(texts.map((text) => read(text))), isConsistent };
+    return {
+      strip,
+      values: new Set(texts.map((text) => read(text))),
+      isConsistent,
+      isArbitrary: PLAIN_WORD.test(strip ?? ''),
+    };
   });
 }
 
@@ -52,18 +57,22 @@ export function withTrimmedValues(candidates: readonly Candidate[]): Candidate[]
       .filter(({ roles }) => roles.value?.variable.tokenIndex !== undefined)
       .map((candidate) => [candidate, readingsOf(candidate)]),
   );
-  const countMatches = ({ values }: Reading): number =>
+  const countMatches = (reading: Reading): number =>
     [...readings.values()].filter((others) =>
-      others.some((other) => !other.values.isDisjointFrom(values)),
+      others.some(
+        (other) =>
+          other === reading || (!other.isArbitrary && !other.values.isDisjointFrom(reading.values)),
+      ),
     ).length;
   return candidates.flatMap((candidate) => {
     const scoreOf = (reading: Reading): number =>
-      2 * countMatches(reading) + Number(candidate.kind === 'accept' && reading.isConsistent);
+      2 * countMatches(reading) +
+      Number(candidate.kind === 'accept' && reading.isConsistent && !reading.isArbitrary);
     const [best] = readings.get(candidate)?.toSorted((a, b) => scoreOf(b) - scoreOf(a)) ?? [];
     if (best === undefined) return [candidate];
     // The word after "decided" is a value only if other lines show it to be one.
     const { value, ...otherRoles } = candidate.roles;
-    if (value!.needsMatch !== true || countMatches(best) > 1)
+    if (value!.needsMatch !== true || (countMatches(best) > 1 && best.isConsistent))
       return [{ ...candidate, strip: best.strip }];
     return otherRoles.ballot === undefined && otherRoles.slot === undefined
       ? []

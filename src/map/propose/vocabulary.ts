@@ -14,7 +14,7 @@ export interface Step {
 const REFUSAL =
   /reject|refus|\bn[ao]c?k|den(?:y|ied)|declin|stale|outdated|timed? ?out|\b(?:ok|success|granted|promised?|accepted)\W+false|\bno (?:majority|quorum|consensus)|too old|ignor|abort|\bfail|\b(?:not|cannot|nothing|uncommitted)\b|n't\b/i;
 const RECEIPT =
-  /\b(?:receiv|re?cv|handl|got\b|incoming|inbound|ingress|(?:in|rx|from)[:\]]|on (?:prepare|promise|accept|commit))/i;
+  /^\W*<-|\b(?:receiv|re?cv|handl|got\b|incoming|inbound|ingress|(?:in|rx|from)[:\]]|on (?:prepare|promise|accept|commit))/i;
 
 /** The leader's count of the answers, or one answer. */
 const TALLY = /\b(?:majority|quorum|waiting|promises\W+[0-9]|(?:promised|accepted) by)\b/;
@@ -23,7 +23,8 @@ const NAMED_MESSAGE_FROM =
   /(?:\b(?:[Pp]repare|[Pp]romise|[Aa]ccept|PREPARE|PROMISE|ACCEPT(?:ED)?|ACK)\b.*|[Aa]ccepted )(?:\bfrom\b(?! (?:slot|index|instance))|<-)|<-.*\b[A-Z]{3}/;
 const SENDING = /\b(?:sen[dt]|repl[yi]|respond|broadcast)(?!er)/;
 /** The last clause of "received PREPARE 5, sending PROMISE". */
-const ANSWER = /(?:[,;.>-]| and) (?:sen[dt]|repl[yi]|respond|broadcast|promising|accepting)(?!er).*/;
+const ANSWER =
+  /(?:[,;.>-]| and) (?:sen[dt]|repl[yi]|respond|broadcast|promising|accepting)(?!er).*/;
 export const ROLE_NAME = /(?:acceptor|proposer|learner)s?/gi;
 export const OWNER_LABEL =
   /^(?:by|pid|uid|id|host|who|(?:node|owner|leader|proposer|server|process|proc|replica)(?: id)?)$/;
@@ -35,7 +36,10 @@ const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
     /\b(?:prepar|phase ?1|p1a|collect\b|new (?:ballot|term|view|epoch|round)|campaign|elect)\w*/i,
     'prepare',
   ],
-  [/\b(?:commit|chosen|decid|decision|consensus (?:reached|achieved|on)|(?:reached|achieved) consensus|learn|seal|finali[sz])\w*/i, 'decided'],
+  [
+    /\b(?:commit|chosen|decid|decision|consensus(?::| reached| achieved| on)|(?:reached|achieved) consensus|learn|seal|finali[sz])\w*/i,
+    'decided',
+  ],
   [
     /\b(?:accept(?:ed|ing|s| ok| ack| reply| response)|vot(?:e|ing)|logged|ack(?:ed)?\b|(?:phase ?|p)2b)\w*/i,
     'accepted',
@@ -47,8 +51,8 @@ const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
 export const splitIdentifiers = (text: string): string =>
   text.replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
 
-/** A compound label such as `last_committed:` names a variable, not an action. */
-const COMPOUND_LABEL = /\b[A-Za-z]+(?:_[A-Za-z]+)+ ?[:=] ?(?=[0-9])/g;
+/** A compound label such as `last_committed:` or `PromiseID` names a variable, not an action. */
+const COMPOUND_LABEL = /\b[A-Za-z]+(?:(?:_[A-Za-z]+)+ ?[:=]|I[Dd] ?[:= ]) ?(?=[0-9])/g;
 
 /** "last committed" describes state, not an action. */
 const STATE_PHRASE = /\b(?:last|latest|first|already) \w+ed\b/g;
@@ -87,8 +91,9 @@ export function guessStep(message: string): Step | undefined {
   return { kind: isVote ? 'accepted' : kind, keyword, isReceived };
 }
 
-/** `from` is the first slot that a prepare or promise covers. `key` identifies a whole trace. */
-export type Role = 'ballot' | 'slot' | 'from' | 'value' | 'key';
+/** `from` is the first slot that a prepare or promise covers. `key` identifies a whole trace,
+ * and `owner` is the ballot's leader. */
+export type Role = 'ballot' | 'slot' | 'from' | 'value' | 'key' | 'owner';
 
 /** How strongly the evidence suggests a role. */
 export const CONFIDENCE = { unlabelled: 1, vague: 2, ambiguous: 3, clear: 4 } as const;
@@ -101,8 +106,13 @@ const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
   [/\b(?:slots?|index|idx|instances?|inst|iid|decree|depth|lsn|zxid)$/, 'slot', CONFIDENCE.clear],
   [/\b(?:position|pos|seq|row|entry|version|l?ver)$/, 'slot', CONFIDENCE.ambiguous],
   [/^(?:for|on|v)$/, 'slot', CONFIDENCE.vague],
-  [/\b(?:value|val|digest|hash|checksum|crc|cmd|command|payload|operation|transaction)$/, 'value', CONFIDENCE.clear],
+  [
+    /\b(?:value|val|digest|hash|checksum|crc|cmd|command|payload|operation|transaction)$/,
+    'value',
+    CONFIDENCE.clear,
+  ],
   [/^(?:v|op|content|data|text)$/, 'value', CONFIDENCE.vague],
+  [/^(?:proposer|leader|owner)$/, 'owner', CONFIDENCE.clear],
   [/^(?:key|row key|register|resource|object)$/, 'key', CONFIDENCE.clear],
 ];
 

@@ -1,0 +1,111 @@
+/** Selects the messages that best stand for each protocol step. */
+
+import type { RoleGuess, Roles } from './roles.js';
+import type { MessageShape } from './shapes.js';
+import { type StepKind, CONFIDENCE } from './vocabulary.js';
+
+export interface Candidate {
+  readonly shape: MessageShape;
+  readonly kind: StepKind;
+  readonly isReceived: boolean;
+  readonly roles: Roles;
+  /** The pattern of the text to remove from the value. */
+  readonly strip?: string | undefined;
+}
+
+const STEP_KINDS: readonly StepKind[] = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+/** An event is useless without its slot, so a labelled slot outweighs all other evidence. */
+const SLOT_BONUS = 10;
+
+export const isPhaseOne = (kind: StepKind): boolean => kind === 'prepare' || kind === 'promise';
+
+/** A line that starts with addresses or pointers usually comes from the network layer. */
+function scoreOf(candidate: Candidate): number {
+  const startsWithNoise = candidate.shape.variables[0]?.type === 'noise';
+  return Math.max(0, evidenceOf(candidate) - (startsWithNoise ? 0.5 : 0));
+}
+
+function evidenceOf({ kind, roles: { ballot, slot, value } }: Candidate): number {
+  if (isPhaseOne(kind)) return ballot?.confidence ?? 0;
+  const slotConfidence = slot?.confidence ?? 0;
+  const bonus = slotConfidence > CONFIDENCE.unlabelled ? SLOT_BONUS : 0;
+  const score = bonus + slotConfidence + (ballot?.confidence ?? 0);
+  return score === 0 && kind === 'decided' && value !== undefined ? 1 : score;
+}
+
+function bestOf(candidates: readonly Candidate[]): Candidate[] {
+  const bestScore = candidates.reduce((best, candidate) => Math.max(best, scoreOf(candidate)), 1);
+  return candidates.filter((candidate) => scoreOf(candidate) === bestScore);
+}
+
+/** Some systems say that an acceptor "accepts" a ballot when it promises it. Such lines lack a slot. */
+export function withSlotlessVotesAsPromises(
+  candidates: readonly Candidate[],
+): readonly Candidate[] {
+  const sent = candidates.filter(({ isReceived }) => !isReceived);
+  if (
+    sent.some(({ kind, roles }) => kind === 'promise' && roles.ballot !== undefined) ||
+    !sent.some(({ kind, roles }) => kind === 'accepted' && roles.slot !== undefined)
+  )
+    return candidates;
+  return candidates.map((candidate) =>
+    candidate.kind === 'accepted' && (candidate.roles.slot ?? candidate.roles.value) === undefined
+      ? { ...candidate, kind: 'promise' }
+      : candidate,
+  );
+}
+
+/** Integers cannot be ordered among UUIDs, so a system with UUID ballots has no integer ballots. */
+function withComparableBallots(candidates: readonly Candidate[]): readonly Candidate[] {
+  const typeOf = ({ roles }: Candidate): string | undefined => roles.ballot?.variable.type;
+  return candidates.some((candidate) => typeOf(candidate) === 'timeuuid')
+    ? candidates.filter((candidate) => (typeOf(candidate) ?? 'timeuuid') === 'timeuuid')
+    : candidates;
+}
+
+/** An acceptor's "accept" is its vote, unless it logs its votes in other words. */
+function withoutAcceptRequests(candidates: readonly Candidate[]): readonly Candidate[] {
+  const votes = candidates.filter(({ kind, isReceived }) => kind === 'accepted' && !isReceived);
+  const requests = votes.filter(({ shape }) => shape.step!.keyword === 'accept');
+  return requests.length < votes.length
+    ? candidates.filter((candidate) => !requests.includes(candidate))
+    : candidates;
+}
+
+/** In `round=1 proposer=3`, the owner is a part of the ballot, provided that every step names it. */
+function withCommonOwners(steps: readonly Candidate[]): readonly Candidate[] {
+  const isCommon = steps.every(({ kind, roles: { ballot, owner } }) =>
+    ballot === undefined
+      ? kind === 'decided'
+      : ballot.variable.type === 'int' && owner !== undefined,
+  );
+  return steps.map((step) => {
+    const { owner: _, ...roles } = step.roles;
+    return isCommon && 'ballot' in roles ? step : { ...step, roles };
+  });
+}
+
+/** A received message is the sender's action, except that a node learns a value by receiving it. */
+export function selectSteps(all: readonly Candidate[]): readonly Candidate[] {
+  const candidates = withComparableBallots(withoutAcceptRequests(all));
+  const steps = STEP_KINDS.flatMap((kind) =>
+    (kind === 'decided' ? [false, true] : [false]).flatMap((isReceived) =>
+      bestOf(candidates.filter((other) => other.kind === kind && other.isReceived === isReceived)),
+    ),
+  );
+  return withCommonOwners(steps);
+}
+
+export const isCaptured = (guess: RoleGuess | undefined): boolean =>
+  guess?.variable.tokenIndex !== undefined;
+
+/** A field that makes some records of one message refusals or receipts. */
+const OUTCOME_FIELD =
+  /(?:^|\.)(?:ok|success|granted|promised|accepted|status|result|dir|direction)$/;
+export const isMixed = ({ shape }: Candidate): boolean =>
+  shape.variables.some(
+    ({ label, tokenIndex, values }) =>
+      tokenIndex === undefined &&
+      OUTCOME_FIELD.test(label) &&
+      values.values().some((text) => /^(?:false|in|rx|re?cv|receiv|rej|nack|fail)/i.test(text)),
+  );
