@@ -1,5 +1,6 @@
 /** Guesses which variables of a message are its ballot, slot and value. */
 
+import { isNumber } from './compounds.js';
 import type { MessageShape, Variable } from './shapes.js';
 import { type DataType, PHRASE, dataTypeOf } from './tokens.js';
 import { type Role, CONFIDENCE, labelConfidence } from './vocabulary.js';
@@ -150,7 +151,9 @@ export class RoleGuesser {
     if (tokenIndex !== undefined) {
       const isLate = siblings.indexOf(variable) >= MAX_VAGUE_POSITION;
       if (confidence === CONFIDENCE.vague && isLate) return undefined;
-      return { variable, confidence, reason: `follows "${label}"` };
+      // `v=3` may also be a version or a column of the application's data.
+      const needsMatch = confidence === CONFIDENCE.vague && [...variable.values].every(isNumber);
+      return { variable, confidence, reason: `follows "${label}"`, needsMatch };
     }
     return { variable, confidence, reason: `is the field "${label}"` };
   }
@@ -173,6 +176,8 @@ export class RoleGuesser {
     if (role !== 'ballot') return undefined;
     if (type !== 'int' && sharedFraction(values, this.ballotValues) >= MIN_SHARED_VALUES)
       return 'has no label, but also occurs as a ballot in other lines';
+    if (type !== 'timeuuid' && /^(?:preparing|promis(?:ed?|ing))$/i.test(variable.label))
+      return `follows "${variable.label}"`;
     return type === 'pair' && [...values].every((text) => /^[0-9]+\.[A-Za-z]/.test(text))
       ? 'has no label, but looks like a number with a node name'
       : undefined;

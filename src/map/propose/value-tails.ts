@@ -70,7 +70,6 @@ export function withTrimmedValues(candidates: readonly Candidate[]): Candidate[]
       Number(candidate.kind === 'accept' && reading.isConsistent && !reading.isArbitrary);
     const [best] = readings.get(candidate)?.toSorted((a, b) => scoreOf(b) - scoreOf(a)) ?? [];
     if (best === undefined) return [candidate];
-    // The word after "decided" is a value only if other lines show it to be one.
     const { value, ...otherRoles } = candidate.roles;
     if (value!.needsMatch !== true || (countMatches(best) > 1 && best.isConsistent))
       return [{ ...candidate, strip: best.strip }];

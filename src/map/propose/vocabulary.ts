@@ -102,7 +102,7 @@ const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
   [/^(?:from|since|first|start) (?:slot|index|instance)$/, 'from', CONFIDENCE.clear],
   [/\b(?:ballot|m?bal|bid|pn|proposal|term)$/, 'ballot', CONFIDENCE.clear],
   [/\b(?:view|epoch|era|round|rank)$|^[bn]$/, 'ballot', CONFIDENCE.ambiguous],
-  [/^(?:id|prop|prepar(?:e|ing)|promis(?:ed?|ing))$/, 'ballot', CONFIDENCE.vague],
+  [/^(?:id|prop|prepare)$/, 'ballot', CONFIDENCE.vague],
   [/\b(?:slots?|index|idx|instances?|inst|iid|decree|depth|lsn|zxid)$/, 'slot', CONFIDENCE.clear],
   [/\b(?:position|pos|seq|row|entry|version|l?ver)$/, 'slot', CONFIDENCE.ambiguous],
   [/^(?:for|on|v)$/, 'slot', CONFIDENCE.vague],
