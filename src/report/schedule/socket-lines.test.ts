@@ -294,9 +294,10 @@ describe('a timer', () => {
       printing(fire('recv', dialer.end(1))),
       deliver(promise),
     ];
-    expect(bodyOf(run).slice(2)).toEqual([
+    // The mark keeps the two timers on lines of their own.
+    expect(bodyOf(run, 5).slice(2)).toEqual([
       '4. fire timer "sleep" of n1',
-      '5. fire timer "recv" of n1',
+      '! 5. fire timer "recv" of n1',
       'n1 has not received promise from n2 (delayed in the network)',
       'printed: hi',
       '6. deliver n2 -> n1: promise (sent in step 3; too late: n1 hung up in step 5)',
