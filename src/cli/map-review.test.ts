@@ -31,3 +31,7 @@ it('lists the steps that the draft cannot read', async () => {
     /Write a rule.*\n {2}accepted \(1, x\)\n.*too little.*\n.*only one node/,
   );
 });
+
+it('does not check a draft that finds no events', async () => {
+  expect(await reviewOf('listening on port 80')).toMatch(/0 events.*agreement\.$/);
+});

@@ -45,7 +45,7 @@ export async function reviewDraft(
       );
     if (new Set(events.map(({ at }) => at)).size === 1)
       warnings.push('The draft finds only one node. If there are more, capture "at" in "prefix".');
-    warnings.push(...(await describeViolation(mapped, map)));
+    if (events.length > 0) warnings.push(...(await describeViolation(mapped, map)));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     warnings.push(`The draft cannot read the log files yet: ${error.message.replace(/\s+/g, ' ')}`);
