@@ -1,7 +1,7 @@
 /** Selects the messages that best stand for each protocol step. */
 
 import type { RoleGuess, Roles } from './roles.js';
-import type { MessageShape } from './shapes.js';
+import { type MessageShape, type SampleLine, textOf } from './shapes.js';
 import { type StepKind, CONFIDENCE } from './vocabulary.js';
 
 export interface Candidate {
@@ -85,9 +85,44 @@ function withCommonOwners(steps: readonly Candidate[]): readonly Candidate[] {
   });
 }
 
+/** Identifies the node, ballot, slot and key of one of the candidate's lines. */
+const instanceOf = ({ roles: { ballot, slot, key } }: Candidate, line: SampleLine): string =>
+  [line.node, ...[ballot, slot, key].map((role) => role && textOf(line, role.variable))].join();
+
+/** What a leader "proposes" before it prepares the ballot is its wish, which phase 1 may overrule. */
+function withoutWishes(candidates: readonly Candidate[]): readonly Candidate[] {
+  const firstPositions = (steps: readonly Candidate[]): Map<string, number> =>
+    new Map(
+      steps
+        .filter(({ isReceived, roles }) => !isReceived && 'ballot' in roles)
+        .flatMap((step) =>
+          step.shape.lines.map((line) => [instanceOf(step, line), line.position] as const),
+        )
+        .sort((a, b) => b[1] - a[1]),
+    );
+  const prepared = firstPositions(candidates.filter(({ kind }) => kind === 'prepare'));
+  const isWish = (step: Candidate): boolean => {
+    const compared = [...firstPositions([step])].filter(([instance]) => prepared.has(instance));
+    return (
+      compared.length > 0 &&
+      compared.every(([instance, position]) => position < prepared.get(instance)!)
+    );
+  };
+  return candidates.filter((step) => step.kind !== 'accept' || !isWish(step));
+}
+
+/** Returns the promises and votes if they seem to be one node's, but repeat as a quorum's would. */
+export function mergedAnswersOf(steps: readonly Candidate[]): Candidate[] {
+  const answers = steps.filter(({ kind }) => kind === 'promise' || kind === 'accepted');
+  const nodes = new Set(answers.flatMap(({ shape }) => shape.lines.map(({ node }) => node)));
+  const repeats = (step: Candidate): boolean =>
+    new Set(step.shape.lines.map((line) => instanceOf(step, line))).size < step.shape.lines.length;
+  return nodes.size === 1 && answers.some(repeats) ? answers : [];
+}
+
 /** A received message is the sender's action, except that a node learns a value by receiving it. */
 export function selectSteps(all: readonly Candidate[]): readonly Candidate[] {
-  const candidates = withComparableBallots(withoutAcceptRequests(all));
+  const candidates = withComparableBallots(withoutAcceptRequests(withoutWishes(all)));
   const steps = STEP_KINDS.flatMap((kind) =>
     (kind === 'decided' ? [false, true] : [false]).flatMap((isReceived) =>
       bestOf(candidates.filter((other) => other.kind === kind && other.isReceived === isReceived)),

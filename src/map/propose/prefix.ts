@@ -111,7 +111,8 @@ export function messageOffsetOf(line: string, nodes: readonly string[] = []): nu
   return (first ?? chunks.at(-1))?.offset ?? line.length;
 }
 
-const MAX_NODES = 9;
+/** Nine nodes are common in courses, and clients and test harnesses have tags too. */
+const MAX_NODES = 16;
 
 /**
  * Guesses the node names in a log file that several nodes write to. Most protocol messages must

@@ -96,7 +96,7 @@ describe('drafting a map', () => {
         },
         { n1: ['accepted 0xabc at 2027-11-12 13:14:15 for 10.2.2.2:99 value "x" term=4 index=8'] },
       ),
-    ).toEqual(['n1 accepted 4 8 "x"']);
+    ).toEqual(['n1 accepted 4 8 x']);
     expect(
       await eventsOf({ n1: ['accepted for 10.0.0.1 value=10.0.0.2:80 term=3 index=7'] }),
     ).toEqual(['n1 accepted 3 7']);
@@ -193,13 +193,15 @@ describe('drafting a map', () => {
 
   it('finds node names and quoted values in a log file shared by several nodes', async () => {
     const log = [
+      "2026-01-01 10:00:00,122 paxos a: proposing slot 1 'x' in 1.a",
       "2026-01-01 10:00:00,123 paxos a: accepted slot 1 'x' in 1.a",
       "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a",
       '2026-01-01 10:00:00,125 paxos b: promised 2.b',
     ];
     expect(await eventsOf({ log })).toEqual([
-      "a accepted 1.a 1 'x'",
-      "b accepted 1.a 1 'x'",
+      'a accept 1.a 1 x',
+      'a accepted 1.a 1 x',
+      'b accepted 1.a 1 x',
       'b promise 2.b',
     ]);
   });

@@ -1,9 +1,16 @@
 /** Guesses which variables of a message are its ballot, slot and value. */
 
 import { isNumber } from './compounds.js';
-import type { MessageShape, Variable } from './shapes.js';
+import { type MessageShape, type Variable, textOf } from './shapes.js';
 import { type DataType, PHRASE, dataTypeOf } from './tokens.js';
-import { type Role, CONFIDENCE, labelConfidence } from './vocabulary.js';
+import {
+  type Role,
+  CONFIDENCE,
+  OWNER_LABEL,
+  guessStep,
+  labelConfidence,
+  splitIdentifiers,
+} from './vocabulary.js';
 
 export interface RoleGuess {
   readonly variable: Variable;
@@ -33,8 +40,13 @@ const MIN_VALUES_TO_COMPARE = 3;
 /** After this many variables, a vague label such as `v` probably belongs to application data. */
 const MAX_VAGUE_POSITION = 3;
 
+const PEER_LABEL =
+  /\b(?:sender|from|src|source|origin|recipient|receiver|to|dst|dest|destination|target|peer|acceptor|learner|member|client)\b/;
+
 const sharedFraction = (values: ReadonlySet<string>, others: ReadonlySet<string>): number =>
   [...values].filter((value) => others.has(value)).length / values.size;
+
+const unquoted = (text = ''): string => text.replace(/^["']|["']$/g, '');
 
 const valuesOf = (variables: readonly Variable[]): Set<string> =>
   new Set(variables.flatMap(({ values }) => [...values]));
@@ -46,7 +58,23 @@ function confidenceOf({ label }: Variable, role: Role): number {
   return Math.max(labelConfidence(name, role), inheritsRole ? labelConfidence(parent, role) : 0);
 }
 
+/** Returns the texts that any message labels as a value, without their quotes. */
+export const labelledValuesOf = (shapes: readonly MessageShape[]): Set<string> =>
+  new Set(
+    valuesOf(
+      shapes.flatMap(({ variables }) =>
+        variables.filter(
+          (variable) => variable.type !== 'int' && confidenceOf(variable, 'value') > 0,
+        ),
+      ),
+    )
+      .values()
+      .map(unquoted),
+  );
+
 export class RoleGuesser {
+  /** Labels under which acceptors write their own names. */
+  private readonly nodeLabels: ReadonlySet<string>;
   private readonly slotValues: ReadonlySet<string>;
   private readonly ballotValues: ReadonlySet<string>;
   /** Labels that suggest a ballot, although their values show that they number the slots. */
@@ -55,6 +83,16 @@ export class RoleGuesser {
   constructor(shapes: readonly MessageShape[]) {
     const variables = shapes.flatMap((shape) => shape.variables);
     const stepShapes = shapes.filter(({ step }) => step !== undefined);
+    this.nodeLabels = new Set(
+      stepShapes
+        .filter(({ step }) => step!.kind === 'promise' || step!.kind === 'accepted')
+        .flatMap(({ variables: own, lines }) =>
+          own.filter((variable) =>
+            lines.every((line) => unquoted(textOf(line, variable)) === line.node),
+          ),
+        )
+        .map(({ label }) => label),
+    );
     const labelledAs = (role: Role, from: readonly Variable[], minimum: number): Variable[] =>
       from.filter(
         (variable) => variable.type !== 'noise' && confidenceOf(variable, role) >= minimum,
@@ -144,9 +182,11 @@ export class RoleGuesser {
     const confidence = confidenceOf(variable, role);
     if (confidence === 0) {
       const reason = this.reasonWithoutLabel(variable, role, siblings);
+      // In `decided "x"`, the step itself is the label.
+      const needsMatch = role === 'value' && guessStep(label) === undefined;
       return reason === undefined
         ? undefined
-        : { variable, confidence: CONFIDENCE.unlabelled, reason };
+        : { variable, confidence: CONFIDENCE.unlabelled, reason, needsMatch };
     }
     if (tokenIndex !== undefined) {
       const isLate = siblings.indexOf(variable) >= MAX_VAGUE_POSITION;
@@ -167,7 +207,10 @@ export class RoleGuesser {
     if (tokenIndex === undefined) return undefined;
     if (role === 'value') {
       const isNoise = [...values].some((text) => dataTypeOf(text.slice(1, -1)) === 'noise');
-      return type === 'quoted' && !isNoise ? 'is the quoted text' : undefined;
+      const words = splitIdentifiers(variable.label);
+      const isNode =
+        PEER_LABEL.test(words) || OWNER_LABEL.test(words) || this.nodeLabels.has(variable.label);
+      return type === 'quoted' && !isNoise && !isNode ? 'is the quoted text' : undefined;
     }
     if (role === 'slot')
       return variable === siblings[0] && this.areSlots(values)

@@ -7,11 +7,12 @@ import {
   isCaptured,
   isMixed,
   isPhaseOne,
+  mergedAnswersOf,
   selectSteps,
   withSlotlessVotesAsPromises,
 } from './candidates.js';
 import { shortestPattern } from './message-pattern.js';
-import { type RoleGuess, type Roles, RoleGuesser } from './roles.js';
+import { type RoleGuess, type Roles, RoleGuesser, labelledValuesOf } from './roles.js';
 import type { MessageShape } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 import { withTrimmedValues } from './value-tails.js';
@@ -226,8 +227,10 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
   );
   const steps = selectSteps(candidates);
   const { layout, unsure } = splitByBallots(steps, shapes);
+  const merged = mergedAnswersOf(steps);
   const selected = withTrimmedValues(
-    steps.filter((step) => !unsure.includes(step) && !isMixed(step)),
+    steps.filter((step) => !unsure.includes(step) && !merged.includes(step) && !isMixed(step)),
+    labelledValuesOf(shapes),
   );
   const hasSlotInBallot = layout.slot !== undefined;
   const hasSlots =
@@ -274,7 +277,9 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
   // Promises alone must not make a run pass whose votes and decisions were not read.
   const unread = candidates.filter(
     (line) =>
-      isOutcome(line) && !line.isReceived && !unsure.some(({ shape }) => shape === line.shape),
+      isOutcome(line) &&
+      !line.isReceived &&
+      ![...unsure, ...merged].some(({ shape }) => shape === line.shape),
   );
   // A value that ends its pattern would also take in the rest of a longer message.
   const isOpenEnded = ({ match }: DraftRule): number =>
@@ -282,6 +287,7 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
   return {
     rules: [
       ...unreadable('The draft cannot tell what the parts of this ballot mean.', unsure),
+      ...unreadable('The draft cannot tell which node logged this line.', merged),
       ...unreadable(
         'A field marks some of these records as refusals or receipts.',
         steps.filter(isMixed),

@@ -20,6 +20,8 @@ export interface Variable {
 }
 
 export interface SampleLine {
+  /** Grows from each line to the next. */
+  readonly position: number;
   readonly node: string;
   readonly tokens: readonly Token[];
   readonly fields: LogRecord['fields'];
@@ -68,6 +70,7 @@ const MAX_PREFIX_LENGTH = 400;
 
 export class MessageShapes {
   private readonly shapesByPattern = new Map<string, MessageShape>();
+  private lineCount = 0;
 
   /** `nodes` are the known node names. `messageField` is the field that `text` was taken from. */
   constructor(
@@ -93,7 +96,7 @@ export class MessageShapes {
       const variable = variableOf(label, fields);
       if (variable !== undefined) shape.variables.push(variable);
     }
-    const line = { node, tokens, fields };
+    const line = { position: this.lineCount++, node, tokens, fields };
     if (shape.step !== undefined && shape.lines.length < MAX_VALUES) shape.lines.push(line);
     for (const variable of shape.variables) {
       const value = textOf(line, variable);

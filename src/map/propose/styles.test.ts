@@ -226,3 +226,64 @@ describe('a ballot whose third part varies', () => {
     expect(unmapped).toContain('promised ballot <1, 1, 0>');
   });
 });
+
+describe('a safe run stays safe', () => {
+  const withSteps = (fields: string): Wording =>
+    [
+      PLAIN[0],
+      PLAIN[1],
+      ...['proposing', 'accepted', 'decided'].map((step) => `${step} ballot $B ${fields}`),
+    ] as unknown as Wording;
+
+  it.each<[string, Wording]>([
+    ['a quoted recipient', withSteps('dest="n$P" pick="$V"')],
+    ["the node's own quoted name", withSteps('signed="n$N" pick="$V"')],
+    [
+      'a quoted status',
+      [PLAIN[0], PLAIN[1], PLAIN[2], 'accepted ballot $B state="fine"', PLAIN[4]],
+    ],
+    [
+      'two kinds of quotes',
+      [
+        PLAIN[0],
+        PLAIN[1],
+        'proposing ballot $B value="$V"',
+        "accepted ballot $B value='$V'",
+        PLAIN[4],
+      ],
+    ],
+    [
+      'a wish before phase 1',
+      [
+        `proposing own value=wish$N for ballot $B\n${PLAIN[0]}`,
+        PLAIN[1],
+        PLAIN[2],
+        PLAIN[3],
+        PLAIN[4],
+      ],
+    ],
+    ['the start of a proposal', ['starting proposal $B', PLAIN[1], PLAIN[2], PLAIN[3], PLAIN[4]]],
+  ])('with %s', (_, wording) => expectTwins(wording));
+
+  const draftOf = async (log: string): Promise<string> =>
+    (await proposeMap(() => open({ all: log })))!.yaml;
+
+  it('with ten tags in one file', async () => {
+    const lines = Array.from(
+      { length: 10 },
+      (_, node) => `[10:00:01] [S${node}] promised ballot 4`,
+    );
+    expect(await draftOf(lines.join('\n'))).toContain('(?<at>S[0-9]+)');
+  });
+
+  it('when the acceptors cannot be told apart', async () => {
+    const yaml = await draftOf('promised ballot 2\npromised ballot 1\npromised ballot 2\n');
+    expect(yaml).toContain('cannot tell which node');
+    expect(yaml).not.toContain('kind: promise');
+  });
+
+  it('with a decision whose value only a receipt labels', async () => {
+    const yaml = await draftOf('got ACCEPT ballot 1 value: yes\ndecided: yes\n');
+    expect(yaml).toContain("{ kind: decided, value: '{value}' }");
+  });
+});

@@ -29,10 +29,8 @@ function readingsOf({ shape, roles: { ballot, slot, value } }: Candidate): Readi
     .map(([start]) => escapeLiteral(start) + (/\w$/.test(start) ? '\\b' : ''))
     .map((start) => `${start}(?!.*${start}).*$`)
     .reverse();
-  const strips = (value!.variable.type === 'quoted' ? [QUOTES] : tails).filter((strip) =>
-    texts.every((text) => new RegExp(strip).test(text)),
-  );
-  return [undefined, ...strips].map((strip) => {
+  const strips = tails.filter((strip) => texts.every((text) => new RegExp(strip).test(text)));
+  return (value!.variable.type === 'quoted' ? [QUOTES] : [undefined, ...strips]).map((strip) => {
     const read = (text = ''): string =>
       strip === undefined ? text : text.replace(new RegExp(strip, 'g'), '');
     const proposals = Map.groupBy(shape.lines, (line) =>
@@ -50,8 +48,15 @@ function readingsOf({ shape, roles: { ballot, slot, value } }: Candidate): Readi
   });
 }
 
-/** Trims each value as little as is needed to match the values of the other messages. */
-export function withTrimmedValues(candidates: readonly Candidate[]): Candidate[] {
+/**
+ * Trims each value as little as is needed to match the values of the other messages. A value
+ * without a label is kept only if it also occurs with a label or, if no step labels its value,
+ * in another step. `labelled` holds the labelled values of all messages, steps or not.
+ */
+export function withTrimmedValues(
+  candidates: readonly Candidate[],
+  labelled: ReadonlySet<string>,
+): Candidate[] {
   const readings = new Map(
     candidates
       .filter(({ roles }) => roles.value?.variable.tokenIndex !== undefined)
@@ -71,7 +76,24 @@ export function withTrimmedValues(candidates: readonly Candidate[]): Candidate[]
     const [best] = readings.get(candidate)?.toSorted((a, b) => scoreOf(b) - scoreOf(a)) ?? [];
     if (best === undefined) return [candidate];
     const { value, ...otherRoles } = candidate.roles;
-    if (value!.needsMatch !== true || (countMatches(best) > 1 && best.isConsistent))
+    const isSure = ([{ roles }]: [Candidate, Reading[]]): boolean =>
+      roles.value!.needsMatch !== true;
+    const sure = [...readings].filter(isSure);
+    const witnesses =
+      sure.length > 0
+        ? sure
+        : [...readings].filter(
+            ([{ shape }]) =>
+              shape.step!.kind !== candidate.kind ||
+              shape.step!.isReceived !== candidate.isReceived,
+          );
+    const isMatched = [
+      labelled,
+      ...witnesses.flatMap(([, others]) =>
+        others.filter(({ isArbitrary }) => !isArbitrary).map(({ values }) => values),
+      ),
+    ].some((values) => !values.isDisjointFrom(best.values));
+    if (value!.needsMatch !== true || (isMatched && (best.isConsistent || best.strip === QUOTES)))
       return [{ ...candidate, strip: best.strip }];
     return otherRoles.ballot === undefined && otherRoles.slot === undefined
       ? []

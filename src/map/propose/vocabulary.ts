@@ -33,7 +33,7 @@ export const OWNER_LABEL =
 const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
   [/\b(?:promis|pledg|grant|prepare (?:ok|ack|reply|response)|(?:phase ?|p)1b)\w*/i, 'promise'],
   [
-    /\b(?:prepar|phase ?1|p1a|collect\b|new (?:ballot|term|view|epoch|round)|campaign|elect)\w*/i,
+    /\b(?:prepar|phase ?1|p1a|collect\b|new (?:ballot|term|view|epoch|round)|(?:initiat|start)\w* (?:a |new )*proposal|campaign|elect)\w*/i,
     'prepare',
   ],
   [
