@@ -11,8 +11,8 @@ import { readTraces } from '../trace/trace.js';
 
 async function describeViolation(mapped: MappingResult, map: LogMap): Promise<string[]> {
   for await (const trace of readTraces(asTraceFile(mapped, map), map.name)) {
-    const { first, verdict } = await checkNodeLogs(toNodeLogs([trace]), 'log', {});
-    if (first === undefined || verdict === 'conforms' || verdict === 'inconclusive') continue;
+    const { first } = await checkNodeLogs(toNodeLogs([trace]), 'log', {});
+    if (first === undefined) continue;
     const place = trace.events.find(({ line }) => line === first.line)?.event.loc;
     return [
       `With this draft, the log files violate the rule ${first.rule}${place === undefined ? '' : ` at ${place}`}.`,

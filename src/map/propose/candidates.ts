@@ -89,18 +89,20 @@ function withCommonOwners(steps: readonly Candidate[]): readonly Candidate[] {
 const instanceOf = ({ roles: { ballot, slot, key } }: Candidate, line: SampleLine): string =>
   [line.node, ...[ballot, slot, key].map((role) => role && textOf(line, role.variable))].join();
 
-/** What a leader "proposes" before it prepares the ballot is its wish, which phase 1 may overrule. */
+/** What a leader "proposes" before it prepares or is promised the ballot is only its wish. */
 function withoutWishes(candidates: readonly Candidate[]): readonly Candidate[] {
   const firstPositions = (steps: readonly Candidate[]): Map<string, number> =>
     new Map(
       steps
-        .filter(({ isReceived, roles }) => !isReceived && 'ballot' in roles)
+        .filter(
+          ({ kind, isReceived, roles }) => isReceived === (kind === 'promise') && 'ballot' in roles,
+        )
         .flatMap((step) =>
           step.shape.lines.map((line) => [instanceOf(step, line), line.position] as const),
         )
         .sort((a, b) => b[1] - a[1]),
     );
-  const prepared = firstPositions(candidates.filter(({ kind }) => kind === 'prepare'));
+  const prepared = firstPositions(candidates.filter(({ kind }) => isPhaseOne(kind)));
   const isWish = (step: Candidate): boolean => {
     const compared = [...firstPositions([step])].filter(([instance]) => prepared.has(instance));
     return (
@@ -109,6 +111,29 @@ function withoutWishes(candidates: readonly Candidate[]): readonly Candidate[] {
     );
   };
   return candidates.filter((step) => step.kind !== 'accept' || !isWish(step));
+}
+
+/** A "proposal" is also a wish if, in some ballot, the acceptors vote only for other values. */
+export function withoutOverruledWishes(steps: readonly Candidate[]): Candidate[] {
+  const proposalsOf = ({ shape, roles, strip = '' }: Candidate): [string, string][] =>
+    shape.lines.flatMap((line) => {
+      const [ballot, value, ...place] = (['ballot', 'value', 'owner', 'slot', 'key'] as const).map(
+        (role) => roles[role] && textOf(line, roles[role].variable),
+      );
+      if (ballot === undefined || value === undefined) return [];
+      return [[[ballot, ...place].join(), value.replace(new RegExp(strip, 'g'), '')]];
+    });
+  const votes = steps.filter(({ kind }) => kind === 'accepted').flatMap(proposalsOf);
+  const isOverruled = (step: Candidate): boolean =>
+    Map.groupBy(proposalsOf(step), ([instance]) => instance)
+      .entries()
+      .some(([instance, proposals]) => {
+        const voted = votes.filter(([other]) => other === instance);
+        return voted.length > 0 && !voted.some(([, a]) => proposals.some(([, b]) => a === b));
+      });
+  return steps.filter(
+    (step) => !step.shape.step!.keyword.startsWith('propos') || !isOverruled(step),
+  );
 }
 
 /** Returns the promises and votes if they seem to be one node's, but repeat as a quorum's would. */
@@ -128,6 +153,16 @@ export function selectSteps(all: readonly Candidate[]): readonly Candidate[] {
       bestOf(candidates.filter((other) => other.kind === kind && other.isReceived === isReceived)),
     ),
   );
+  // If the decisions name only their ballot, add those whose value other steps must confirm.
+  const decisions = steps.filter(({ kind }) => kind === 'decided');
+  if (decisions.every(({ roles }) => (roles.value ?? roles.slot) === undefined))
+    steps.push(
+      ...bestOf(
+        candidates.filter(
+          ({ kind, roles }) => kind === 'decided' && roles.value?.needsMatch === true,
+        ),
+      ),
+    );
   return withCommonOwners(steps);
 }
 

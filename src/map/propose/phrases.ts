@@ -5,7 +5,7 @@ import { CONFIDENCE, labelConfidence } from './vocabulary.js';
 /** Words that join a value to the rest of its sentence. */
 export const CONNECTOR = 'to|from|by|at|in|for|with|of|on|as|and|after|under|is|was|has|been';
 const OUTCOME =
-  /^(?:accepted|chosen|decided|committed|learned|received|sent|(?:reject|refus|ignor|deni|fail)ed|not)\b/i;
+  /^(?:accepted|chosen|elected|decided|committed|learned|received|sent|(?:reject|refus|ignor|deni|fail)ed|not)\b/i;
 const STARTS_WITH_CONNECTOR = new RegExp(`^(?:${CONNECTOR})\\b`);
 const TRAILING_FILLER = new RegExp(`(?:[\\s,;|("']*\\s(?:${CONNECTOR}))*(?:[\\s,;|(]|\\s["'])*$`);
 const PIECE = /"(?:[^"\\]|\\.)*"(?!:)|(?<!\w)'[^']*'(?!:)|\w+|[^]/g;

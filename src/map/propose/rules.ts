@@ -10,6 +10,7 @@ import {
   mergedAnswersOf,
   selectSteps,
   withSlotlessVotesAsPromises,
+  withoutOverruledWishes,
 } from './candidates.js';
 import { shortestPattern } from './message-pattern.js';
 import { type RoleGuess, type Roles, RoleGuesser, labelledValuesOf } from './roles.js';
@@ -228,9 +229,11 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
   const steps = selectSteps(candidates);
   const { layout, unsure } = splitByBallots(steps, shapes);
   const merged = mergedAnswersOf(steps);
-  const selected = withTrimmedValues(
-    steps.filter((step) => !unsure.includes(step) && !merged.includes(step) && !isMixed(step)),
-    labelledValuesOf(shapes),
+  const selected = withoutOverruledWishes(
+    withTrimmedValues(
+      steps.filter((step) => !unsure.includes(step) && !merged.includes(step) && !isMixed(step)),
+      labelledValuesOf(shapes),
+    ),
   );
   const hasSlotInBallot = layout.slot !== undefined;
   const hasSlots =

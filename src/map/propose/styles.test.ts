@@ -287,3 +287,28 @@ describe('a safe run stays safe', () => {
     expect(yaml).toContain("{ kind: decided, value: '{value}' }");
   });
 });
+
+describe('words that need evidence', () => {
+  it('reads the winner of an election as the decided value', () =>
+    expectTwins(PLAIN.with(4, 'Consensus: $V was elected chair.') as unknown as Wording));
+
+  it('reads a ballot that is called a timestamp', () =>
+    expectTwins(
+      PLAIN.map((line) => line.replace('ballot', 'it with timestamp')) as unknown as Wording,
+      (round, owner) => `${round}0${owner}`,
+    ));
+
+  it.each([
+    ['red', 'conforms'],
+    ['blue', 'unsafe'],
+  ])('skips a proposal that the votes overrule, and finds that %s %s', async (last, verdict) => {
+    const logs = runOf(
+      [PLAIN[0], PLAIN[1], 'propose ballot $B value=wish$N', PLAIN[3], PLAIN[4]],
+      PAIR,
+      ['red', last],
+    );
+    const { yaml } = (await proposeMap(() => open(logs)))!;
+    expect(yaml).not.toContain('kind: accept,');
+    expect((await checkLogs(readMap(yaml, 'draft'), logs)).get('')?.verdict, yaml).toBe(verdict);
+  });
+});

@@ -192,7 +192,9 @@ export function tokenize(message: string, nodes: readonly string[] = []): Token[
       label = '';
     } else if (word !== undefined) {
       tokens.push(wordToken(word, nodes));
-      if (
+      // A bare "timestamp" is the logger's, but a message is sent "with timestamp 5".
+      if (label === 'with' && word === 'timestamp') label = 'with timestamp';
+      else if (
         !LABEL_SUFFIX.test(word) ||
         labelConfidence(label, 'ballot') + labelConfidence(label, 'slot') < CONFIDENCE.ambiguous
       )

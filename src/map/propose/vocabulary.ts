@@ -101,7 +101,7 @@ export const CONFIDENCE = { unlabelled: 1, vague: 2, ambiguous: 3, clear: 4 } as
 const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
   [/^(?:from|since|first|start) (?:slot|index|instance)$/, 'from', CONFIDENCE.clear],
   [/\b(?:ballot|m?bal|bid|pn|proposal|term)$/, 'ballot', CONFIDENCE.clear],
-  [/\b(?:view|epoch|era|round|rank)$|^[bn]$/, 'ballot', CONFIDENCE.ambiguous],
+  [/\b(?:view|epoch|era|round|rank|with timestamp)$|^[bn]$/, 'ballot', CONFIDENCE.ambiguous],
   [/^(?:id|prop|prepare)$/, 'ballot', CONFIDENCE.vague],
   [/\b(?:slots?|index|idx|instances?|inst|iid|decree|depth|lsn|zxid)$/, 'slot', CONFIDENCE.clear],
   [/\b(?:position|pos|seq|row|entry|version|l?ver)$/, 'slot', CONFIDENCE.ambiguous],
