@@ -127,6 +127,20 @@ def test_aborts_the_file_with_its_steps(place: str, steps: str, kind: type[BaseE
         list(run(load(SMALL), Node, ["restart"]))
 
 
+def test_reports_a_violation_although_closing_fails() -> None:
+    class Node:
+        def __init__(self, _: Json) -> None:
+            pass
+
+        def __call__(self, _: Json) -> list[Json]:
+            return [{"kind": "decided", "value": "unproposed"}]
+
+        def close_node(self) -> None:
+            raise OSError("disk full")
+
+    assert next(iter(run(load(SMALL), Node, ["restart"]))).status == "failed"
+
+
 @pytest.mark.parametrize("raises", [False, True])
 def test_closes_each_node_before_the_next_one_starts(raises: bool) -> None:
     events: list[str] = []

@@ -30,6 +30,7 @@ it.each([
   [['(1)-1', '(1)-2']],
   [['(-2, 1)', '(-1, -7)', '(-1, -3)', '(0, 1)']],
   [['1700000000-9', '1700000000-10']],
+  [['1700000000.9', '1700000000.10']],
 ])('tells a sign from a hyphen in %j', (ascending) => {
   expect(sortBallotNames(ascending.toReversed(), 'numbers')).toEqual(ascending);
 });
@@ -66,4 +67,11 @@ it('advises a rule for a ballot that means "none"', async () => {
   await expect(verdictOf(log, 'integer')).rejects.toMatchObject(withHint('an earlier rule'));
   const rule = `- { match: '%{word:at} promised %{int:b}, had -1', events: [{ kind: promise, ballot: '{b}', votes: [] }] }`;
   expect(await verdictOf(log, 'integer', rule)).toBe('conforms');
+});
+
+it.each([
+  [['2027-01-08T10:00:00+01', '2027-01-08T09:30:00Z']],
+  [['2027-01-08T10:00:01.25-0002', '2027-01-08T10:00:02.25-0001']],
+])("tells a zone from a node's number in %j", (moments) => {
+  expect(sortBallotNames(moments.toReversed(), 'moments')).toEqual(moments);
 });

@@ -12,8 +12,12 @@ type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 const INTEGERS = /(?:(?<![\p{L}\p{N})\]}>])-)?[0-9]+/gu;
 /** The decimals of a time of day or of a Unix time. Any other dot joins two parts, as in `2.10`. */
 const SECOND_FRACTIONS = /(?<=\d\d:\d\d:\d\d[.,]|(?<!\d)1\d{9}\.)\d+/g;
+/** Digits that cannot be a node's number, which may also follow a Unix time and a dot. */
+const SURE_FRACTION = /(?<!\d)1\d{9}\.(?:0\d|\d{3})/;
+const UNIX_TIME_DOT = /(?<=(?<!\d)1\d{9})\./g;
 const FRACTION_DIGITS = 20;
-const ZONED_TIME = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+)? ?([+-]\d\d:?\d\d)/;
+const ZONED_TIME =
+  /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)([.,]\d+)? ?([+-][01]\d:?(?:00|30|45)|\+[01]\d)(?!\d)/;
 const TIME_UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
 
 function numbersIn(text: string): readonly bigint[] {
@@ -23,7 +27,7 @@ function numbersIn(text: string): readonly bigint[] {
 
 const inUtc = (moment: string): string =>
   moment.replace(ZONED_TIME, (whole, time: string, fraction: string | undefined, zone: string) => {
-    const date = new Date(time + zone);
+    const date = new Date(time + zone.padEnd('+0000'.length, '0'));
     return Number.isNaN(date.getTime())
       ? whole
       : date.toISOString().slice(0, 19) + (fraction ?? '');
@@ -54,9 +58,11 @@ function timeUuidSortKey(uuid: string): readonly bigint[] {
  * are ordered as text.
  */
 export function sortBallotNames(ballots: Iterable<string>, order: NameOrder): string[] {
-  const sortKeys = new Map(
-    [...ballots].map((ballot) => [ballot, SORT_KEY_BY_ORDER[order](ballot)]),
-  );
+  const names = [...ballots];
+  const arePairs = order === 'numbers' && !names.some((name) => SURE_FRACTION.test(name));
+  const sortKeyOf = (name: string): readonly bigint[] =>
+    SORT_KEY_BY_ORDER[order](arePairs ? name.replace(UNIX_TIME_DOT, ' ') : name);
+  const sortKeys = new Map(names.map((name) => [name, sortKeyOf(name)]));
   return [...sortKeys.keys()].sort(
     (ballotA, ballotB) =>
       compareSortKeys(sortKeys.get(ballotA)!, sortKeys.get(ballotB)!) ||
