@@ -7,6 +7,7 @@ import { sampleOf } from '../../../../testing/sample.js';
 import { commitNodes, paxosNodes } from '../node-models.js';
 import { commitProtocol } from './commit.js';
 import { paxosProtocol } from './paxos.js';
+import raft from './raft.js';
 
 function explore<S, A>(protocol: Protocol<S, A>) {
   const { verdict, distinct, depth, properties } = exploreProtocol(protocol);
@@ -83,4 +84,22 @@ it("Paxos Commit and EPaxos have Stateright's state counts", { tags: 'long' }, (
     verdict: 'conforms',
     distinct: 17_131,
   });
+});
+
+describe('Raft', () => {
+  it("has Stateright's state count (1 term, 1 entry)", { tags: 'long' }, () => {
+    expect(explore(raft({ terms: 1 }))).toMatchObject({ verdict: 'conforms', distinct: 9_878 });
+  });
+
+  it(
+    'violates agreement if it elects a stale candidate (2 terms, 1 entry)',
+    { tags: 'long' },
+    () => {
+      // Each of two leaders needs three steps to be elected, and four to commit an entry.
+      expect(explore(raft({ bug: 'stale' }))).toMatchObject({
+        verdict: 'unsafe',
+        counterexampleLength: 14,
+      });
+    },
+  );
 });

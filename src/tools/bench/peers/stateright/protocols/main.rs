@@ -1,17 +1,20 @@
 //! Checks the models in `../../models` with Stateright, on one thread.
 //! Like those models, and unlike `../main.rs`, these use ordinary data structures.
+//! Set `MAX_SECONDS` to learn how many states a search reaches if it is too large to finish.
 mod abd;
 mod commit;
 mod epaxos;
 mod paxos;
 mod paxos_commit;
+mod raft;
 
-use stateright::{Checker, Model};
-use std::{env, hash::Hash, process};
+use stateright::{Checker, HasDiscoveries, Model};
+use std::time::{Duration, Instant};
+use std::{env, hash::Hash, process, thread};
 
-const USAGE: &str =
-    "usage: protocols (bfs | dfs) (paxos ACCEPTORS BALLOTS VALUES | commit MEMBERS \
-    | paxos-commit MANAGERS BALLOTS | epaxos RECOVERIES | abd REPLICAS)";
+const USAGE: &str = "usage: protocols (bfs | dfs) (paxos ACCEPTORS BALLOTS VALUES | commit MEMBERS \
+    | paxos-commit MANAGERS BALLOTS | epaxos RECOVERIES | abd REPLICAS \
+    | (raft | raft-folded) TERMS ENTRIES [stale])";
 
 fn exit_with_usage() -> ! {
     eprintln!("{USAGE}");
@@ -22,12 +25,26 @@ fn parse_bound(text: &str) -> u8 {
     text.parse().unwrap_or_else(|_| exit_with_usage())
 }
 
-/// Exits without dropping the checker, so that freeing its states is not timed.
+/// Waits for the search. Exits without dropping the checker, so that freeing its states is not timed.
 fn report<M: Model>(checker: impl Checker<M>) -> !
 where
     M::State: Clone + PartialEq,
     M::Action: Clone + PartialEq,
 {
+    let checker = match env::var("MAX_SECONDS") {
+        Ok(text) => {
+            let seconds = text.parse().unwrap_or_else(|_| exit_with_usage());
+            let deadline = Instant::now() + Duration::from_secs(seconds);
+            while !checker.is_done() && Instant::now() < deadline {
+                thread::sleep(Duration::from_millis(50));
+            }
+            if !checker.is_done() {
+                print!("unfinished after ");
+            }
+            checker
+        }
+        Err(_) => checker.join(),
+    };
     println!(
         "{} states, {} violations",
         checker.unique_state_count(),
@@ -42,10 +59,13 @@ where
     M::State: Clone + Hash + PartialEq + Send + Sync,
     M::Action: Clone + PartialEq,
 {
-    let checker = model.checker().threads(1);
+    let checker = model
+        .checker()
+        .threads(1)
+        .finish_when(HasDiscoveries::AnyFailures);
     match search {
-        "bfs" => report(checker.spawn_bfs().join()),
-        "dfs" => report(checker.spawn_dfs().join()),
+        "bfs" => report(checker.spawn_bfs()),
+        "dfs" => report(checker.spawn_dfs()),
         _ => exit_with_usage(),
     }
 }
@@ -73,6 +93,24 @@ fn main() {
         [search, "abd", replicas] => {
             let replicas = parse_bound(replicas);
             check(abd::AbdRegister { replicas }, search)
+        }
+        [
+            search,
+            name @ ("raft" | "raft-folded"),
+            terms,
+            entries,
+            ref bug @ ..,
+        ] => {
+            let model = raft::Raft {
+                terms: parse_bound(terms),
+                entries: parse_bound(entries),
+                is_folded: name == "raft-folded",
+                elects_stale: bug == ["stale"],
+            };
+            if model.entries > raft::MAX_ENTRIES || !(bug.is_empty() || model.elects_stale) {
+                exit_with_usage()
+            }
+            check(model, search)
         }
         [search, "commit", members] => {
             let members = parse_bound(members);
