@@ -25,6 +25,8 @@ function titleOf({ model, bounds }: ModelWorkload): string {
     return `EPaxos as a custom model, ${plural(bounds[0], 'recovery ballot')}`;
   if (model === 'paxos-commit')
     return `Paxos Commit as a custom model, ${plural(bounds[0], 'resource manager')}, ${plural(bounds[1], 'ballot')}`;
+  if (model === 'raft')
+    return `Raft as a custom model, ${plural(bounds[0], 'term')}, logs of length ${bounds[1]}`;
   if (model === 'commit')
     return `two-phase commit as a custom model, ${plural(bounds[0], 'member')}`;
   const [acceptors, ballots, values] = bounds;

@@ -43,6 +43,15 @@ const epaxos = (recoveries: number) => ({
   peerModel: { model: 'epaxos', bounds: [recoveries] } as const,
 });
 
+const raft = (entries: number) => ({
+  id: `reduce-raft-${entries}`,
+  file: 'src/tools/bench/peers/models/raft.ts',
+  params: ['terms=2', `entries=${entries}`],
+  skipsUnreduced: true,
+});
+
+const RAFT_WITH_ONE_ENTRY = { ...raft(1), states: 17_973_501 };
+
 const PAXOS_FILE = 'src/tools/bench/peers/models/paxos-module.ts';
 
 const paxos = (ballots: number) => ({
@@ -120,6 +129,16 @@ export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
     states: 169_489,
     skipsUnreduced: true,
   },
+  { ...RAFT_WITH_ONE_ENTRY, peerModel: { model: 'raft', bounds: [2, 1] }, goal: { maxRatio: 0.1 } },
+  {
+    ...RAFT_WITH_ONE_ENTRY,
+    id: 'reduce-raft-1-folded',
+    peerModel: { model: 'raft-folded', bounds: [2, 1] },
+    peerStates: 1_066_308,
+    bug: 'bug=stale',
+  },
+  // Too large for Stateright, even folded. The count is that of `--reduce` with folding by hand.
+  { ...raft(2), states: 268_737 },
 ];
 
 export const QUICK_REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [

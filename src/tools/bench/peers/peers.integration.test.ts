@@ -58,6 +58,7 @@ describe('custom models', () => {
     commit: ['plain Protocol', 'node model'],
     'paxos-commit': ['node model'],
     epaxos: ['node model'],
+    raft: ['node model'],
   };
   it.each(QUICK_MODEL_WORKLOADS)(
     '$model $bounds has $states states in the built package and in Stateright',

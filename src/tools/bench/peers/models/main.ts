@@ -43,6 +43,10 @@ if (size.model === 'paxos-commit') {
 } else if (size.model === 'epaxos') {
   const { default: epaxos } = await import('../../../../../docs/examples/epaxos.js');
   explore(withoutPossibilities(epaxos({ recoveries: size.bounds[0], separateBallots: true })));
+} else if (size.model === 'raft') {
+  const { default: raft } = await import('./raft.js');
+  const [terms, entries] = size.bounds;
+  explore(raft({ terms, entries }));
 } else if (form === 'node model') {
   const { paxosNodes, commitNodes } = await import('../node-models.js');
   if (size.model === 'paxos') explore(paxosNodes(...size.bounds));
