@@ -66,6 +66,14 @@ const shortestViolationOf = ({ properties }: Result): number =>
     ),
   );
 
+/** Compares the verdicts and the reachable local states of a model that may be too large for more. */
+export function expectSameFacts<S, A>(protocol: Protocol<S, A>): void {
+  const model = protocol as unknown as Model;
+  const reduced = search(model, { reduce: true });
+  expect(reduced.facts).toEqual(search(model, {}).facts);
+  expectRealRuns(model, reduced.result, 'a reduced run');
+}
+
 export function expectRealRuns<S, A>(
   model: Protocol<S, A>,
   { properties }: ProtocolSearchResult<S, A>,
@@ -80,6 +88,15 @@ export function expectRealRuns<S, A>(
   }
 }
 
+type Run = NonNullable<Result['properties'][number]['run']>;
+
+const hasSendOnlyStep = ({ start, transitions }: Run): boolean =>
+  transitions.some(
+    ({ action, next }, index) =>
+      action.sent.length > 0 &&
+      literalOf(next.nodes) === literalOf((transitions[index - 1]?.next ?? start).nodes),
+  );
+
 function expectShortestRuns(
   reduced: Result,
   full: Result,
@@ -89,7 +106,8 @@ function expectShortestRuns(
   for (const [index, { run }] of reduced.properties.entries()) {
     if (run === undefined) continue;
     const { length } = full.properties[index]!.run!.transitions;
-    if (run.shorterMayExist === true) expect(isFifo(network), label).toBe(true);
+    const mayBeLonger = network === 'persistent' ? hasSendOnlyStep(run) : isFifo(network);
+    if (run.shorterMayExist === true) expect(mayBeLonger, label).toBe(true);
     else expect(run.transitions, label).toHaveLength(length);
   }
 }

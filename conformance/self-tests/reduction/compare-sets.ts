@@ -23,7 +23,13 @@ type Model = Protocol<ClusterState, NodeAction<unknown>>;
 
 export const NETWORKS: readonly NodeNetwork[] = ['persistent', ...CONSUMING_NETWORKS];
 
-export const ORDINARY = { reduce: true, symmetry: 'none', setsAfter: Infinity } as const;
+/** Like the sets, it counts the states before and after a send-only step. */
+export const ORDINARY = {
+  reduce: true,
+  symmetry: 'none',
+  setsAfter: Infinity,
+  sendsEagerly: false,
+} as const;
 /** The state limit keeps the ordinary search from covering up for the sets. */
 export const ONLY_SETS = { reduce: true, setsAfter: 0, maxStates: 1, maxBytes: 2 ** 28 } as const;
 /** The ordinary search ends as soon as a guided one has a run. */

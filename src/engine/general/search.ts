@@ -32,6 +32,8 @@ export interface GeneralSearchOptions extends SearchLimits, ShareOptions, FieldO
   readonly helpers?: SearchHelpers | undefined;
   /** Whether a complete search ends with a comparison of the orders of keys and inboxes. */
   readonly comparesOrders?: boolean;
+  /** False for a guided search, and for tests that compare counts with those of the sets. */
+  readonly sendsEagerly?: boolean;
   /** For tests: after this many states, a reduced search goes on with sets, whatever they cost. */
   readonly setsAfter?: number;
   /** For tests: the further states that may be spent on replacing a guided run by a shortest one. */

@@ -126,7 +126,7 @@ export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
     id: 'reduce-viewstamped-replication',
     file: 'docs/examples/viewstamped-replication.ts',
     params: ['lastView=4', 'truncate=false'],
-    states: 169_489,
+    states: 129_719,
     skipsUnreduced: true,
   },
   { ...RAFT_WITH_ONE_ENTRY, peerModel: { model: 'raft', bounds: [2, 1] }, goal: { maxRatio: 0.1 } },

@@ -49,10 +49,12 @@ const isDead = (fate: number): boolean => fate === DEAD || fate === DROPPED;
 
 export class DeadMessages {
   isRefuted = false;
-  /** True if reading an inbox threw. The model may have caught that, so the memo is unreliable. */
+  /** True if the search must start afresh. The model may have caught what reading an inbox threw. */
   hasMisledModel = false;
   /** For each node, the envelopes that it has dropped in any state. */
   readonly dropped: readonly Set<number>[];
+  /** For each node, whether it has been sent a message at once (eager-sends.ts). */
+  readonly hasEagerMessages: boolean[];
   private pass = 1;
   private readonly vertices: (Vertex | undefined)[][];
 
@@ -65,6 +67,7 @@ export class DeadMessages {
   ) {
     this.vertices = cluster.nodes.map(() => []);
     this.dropped = cluster.nodes.map(() => new Set());
+    this.hasEagerMessages = cluster.nodes.map(() => false);
   }
 
   startNextPass(): void {
@@ -119,10 +122,10 @@ export class DeadMessages {
     return graph;
   }
 
-  /** Throws rather than let the model see an inbox that no run produces. */
+  /** Throws rather than let the model see an inbox that the reduction has changed. */
   noteInboxRead(reader: number): void {
     if (!this.keepsInbox[reader]!) this.keepInboxOf(reader);
-    if (this.hasMisledModel) throw new Error('The inbox lacks messages, so the search restarts.');
+    if (this.hasMisledModel) throw new Error('The inbox is reduced, so the search restarts.');
   }
 
   /** Takes over the graphs and the whole inboxes that another search of the same memo has found. */
@@ -139,7 +142,8 @@ export class DeadMessages {
     for (const [node, { group, symmetric = false }] of nodes.entries()) {
       if (node !== reader && !(symmetric && group === nodes[reader]!.group)) continue;
       this.keepsInbox[node] = true;
-      if (this.dropped[node]!.size > 0) this.hasMisledModel = this.isRefuted = true;
+      if (this.dropped[node]!.size > 0 || this.hasEagerMessages[node]!)
+        this.hasMisledModel = this.isRefuted = true;
     }
   }
 

@@ -12,6 +12,7 @@ import { withProof, withViolation } from '../sets/outcome.js';
 import { Pursuit } from '../sets/pursuit.js';
 import { Turns } from '../sets/turns.js';
 import type { DeadMessages } from './dead-messages.js';
+import type { EagerSends } from './eager-sends.js';
 import { markDetour } from './unreduced-run.js';
 
 /**
@@ -21,6 +22,7 @@ import { markDetour } from './unreduced-run.js';
 interface Attempt<S, A> {
   readonly frontier: NodeFrontier<unknown, unknown>;
   readonly deadMessages: DeadMessages;
+  readonly eagerSends: EagerSends | undefined;
   readonly turns: Turns;
   readonly pursuit: Pursuit<S, A>;
 }
@@ -38,6 +40,7 @@ export function* searchInPasses<S, A>(
   const { nodes } = cluster;
   // The inbox of a node that cannot receive exists to be read, perhaps only by a recovery.
   const keepsInbox = nodes.map(({ receive }) => receive === undefined);
+  let { sendsEagerly = true } = options;
   const newAttempt = (): Attempt<S, A> => {
     const frontier = createFrontier();
     if (!(frontier instanceof NodeFrontier))
@@ -45,6 +48,7 @@ export function* searchInPasses<S, A>(
     return {
       frontier,
       deadMessages: frontier.dropDeadMessages(keepsInbox),
+      eagerSends: sendsEagerly ? frontier.sendEagerly() : undefined,
       turns: new Turns(
         cluster,
         protocol.properties as readonly ClusterProperty[],
@@ -70,8 +74,9 @@ export function* searchInPasses<S, A>(
     },
   };
   for (let passes = 1; ; passes++) {
-    const { frontier, deadMessages, turns, pursuit } = attempt;
+    const { frontier, deadMessages, eagerSends, turns, pursuit } = attempt;
     const outcome = yield* runPass(protocol, attempt, passOptions);
+    if (eagerSends?.hasGivenUp === true) sendsEagerly = false;
     if (deadMessages.hasMisledModel) {
       attempt = newAttempt();
     } else if (outcome === undefined) {
@@ -92,7 +97,9 @@ export function* searchInPasses<S, A>(
         ...(proof && { sets: { ordinaryStates: outcome.distinct } }),
         ...(result?.kind === 'exception' && isCutShort && { thrownBeyondLimit: result.message }),
       };
-      const properties = pursued.properties.map((property) => markDetour(cluster, property));
+      const properties = pursued.properties.map((property) =>
+        markDetour(cluster, eagerSends, property),
+      );
       const ordinary = { ...pursued, properties, reduction };
       if (result?.kind === 'violation' && isCutShort)
         return yield* withViolation(ordinary, cluster.network, frontier.views, result);

@@ -1,7 +1,7 @@
 import { ABSENT } from '../../tables.js';
 import { VIEW_WIDTH } from '../views.js';
 
-/** Further columns for each view, which only a search with symmetry pays for. They start `ABSENT`. */
+/** Further columns for each view, which only the searches that need them pay for. They start `ABSENT`. */
 export class ViewColumns {
   private cells = new Int32Array(0);
 

@@ -1,0 +1,122 @@
+/**
+ * Takes *send-only* moves at once. On the persistent network, such a move changes no local state and
+ * takes no move away, as long as nothing reads the inboxes that it sends to.
+ * conformance/self-tests/reduction/eager-sends.test.ts compares the result with the unreduced search.
+ */
+
+import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import { isFatal } from '../../model-error.js';
+import { ABSENT, IntList } from '../../tables.js';
+import type { NumberedEffect } from '../effects.js';
+import { ViewColumns } from '../symmetry/view-columns.js';
+import { INBOX, LOCAL, type Views } from '../views.js';
+import type { DeadMessages } from './dead-messages.js';
+
+/** A move that sets off more messages than this is taken to start an endless chain of replies. */
+const MAX_MESSAGES_PER_MOVE = 256;
+
+const EMPTY_LIST = 0;
+
+export class EagerSends {
+  /** True once the search must take send-only moves like any others. */
+  hasGivenUp = false;
+  /** Lists of a receiver and an envelope for each message, each followed by `ABSENT`. */
+  private readonly lists = new IntList();
+  private readonly listOffsets = new ViewColumns(1);
+  /** By node and local state, the effects of the steps that do not read the inbox. */
+  private readonly stepEffects: (readonly NumberedEffect[] | undefined)[][];
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly views: Views,
+    private readonly deadMessages: DeadMessages,
+  ) {
+    this.lists.push(ABSENT);
+    this.stepEffects = cluster.nodes.map(() => []);
+  }
+
+  get bytes(): number {
+    return this.lists.items.byteLength + this.listOffsets.bytes;
+  }
+
+  /** True if a move that keeps its local state may send to these nodes at once. */
+  allows(receivers: readonly number[]): boolean {
+    return (
+      !this.hasGivenUp &&
+      receivers.length > 0 &&
+      !receivers.some((node) => this.deadMessages.keepsInbox[node]!)
+    );
+  }
+
+  /**
+   * Adds to a row of views all that its nodes can send, and returns true if any of it was new.
+   * `closed` is a row that has nothing to add, so the views that both share are skipped.
+   */
+  close(row: Int32Array, closed?: Int32Array): boolean {
+    const { views } = this;
+    const nodeCount = views.locals.length;
+    let messageCount = 0;
+    for (let node = 0; node < nodeCount; node++) {
+      const view = row[node]!;
+      if (view === closed?.[node]) continue;
+      let send = this.listOffsets.get(view, 0);
+      if (send === ABSENT) send = this.learnList(node, view);
+      const { items } = this.lists;
+      let firstChanged = nodeCount;
+      for (; items[send] !== ABSENT; send += 2) {
+        const receiver = items[send]!;
+        const next = views.viewAfterSending(receiver, row[receiver]!, items[send + 1]!);
+        if (next === row[receiver]) continue;
+        if (++messageCount > MAX_MESSAGES_PER_MOVE) this.giveUp();
+        row[receiver] = next;
+        firstChanged = Math.min(firstChanged, receiver);
+      }
+      node = Math.min(node, firstChanged - 1);
+    }
+    return messageCount > 0;
+  }
+
+  private learnList(node: number, view: number): number {
+    const { lists, views } = this;
+    const local = views.table.items[view + LOCAL]!;
+    const start = lists.length;
+    const add = (effects: readonly NumberedEffect[]): void => {
+      for (const { local: next, sends } of effects) {
+        if (next !== local || !this.allows(sends.map(({ receiver }) => receiver))) continue;
+        for (const { receiver, envelope } of sends) {
+          this.deadMessages.hasEagerMessages[receiver] = true;
+          lists.push(receiver, envelope);
+        }
+      }
+    };
+    try {
+      add((this.stepEffects[node]![local] ??= this.effectsOfSteps(node, local)));
+      if (this.cluster.nodes[node]!.receive !== undefined)
+        for (const envelope of views.inboxes.envelopeIdsOf(views.table.items[view + INBOX]!))
+          add(views.calls.receive(node, local, envelope));
+    } catch (error) {
+      if (isFatal(error)) throw error;
+      // The search meets the exception again with a run to it, unless a violation comes first.
+      this.giveUp();
+    }
+    const offset = lists.length === start ? EMPTY_LIST : start;
+    if (offset !== EMPTY_LIST) lists.push(ABSENT);
+    this.listOffsets.set(view, 0, offset);
+    return offset;
+  }
+
+  private effectsOfSteps(node: number, local: number): NumberedEffect[] {
+    return Object.keys(this.cluster.nodes[node]!.steps ?? {}).flatMap(
+      (name) => this.views.calls.stepWithoutInbox(node, name, local) ?? [],
+    );
+  }
+
+  /** Throws if anything has been sent at once, because the runs so far could not be replayed. */
+  private giveUp(): void {
+    const { deadMessages } = this;
+    this.hasGivenUp = true;
+    if (!deadMessages.hasEagerMessages.includes(true)) return;
+    deadMessages.hasMisledModel = deadMessages.isRefuted = true;
+    throw new Error('The search restarts, and no longer sends at once.');
+  }
+}
