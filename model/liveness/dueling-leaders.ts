@@ -7,10 +7,10 @@
  * run. Messages of a ballot that its leader has abandoned are treated as lost.
  */
 
-import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
+import type { AcceptorMachine, AcceptorState, Step } from '../acceptor.js';
 import { EMPTY_HISTORY } from '../history.js';
 import { type Leader, proposable } from '../leader.js';
-import { type AcceptorSet, type Quorums, includesQuorum, setOf } from '../quorum.js';
+import { type AcceptorSet, type Quorums, includesQuorum, membersOf } from '../quorum.js';
 import {
   type AcceptorIndex,
   type Ballot,
@@ -118,7 +118,7 @@ export interface DuelEnvironment {
 }
 
 const noReplies = ({ quorums }: Duel): readonly DuelReply[] =>
-  Array.from({ length: quorums.acceptors }, () => null);
+  Array<DuelReply>(quorums.acceptors).fill(null);
 
 export const initialDuel = (duel: Duel): DuelState => ({
   acceptors: Array.from({ length: duel.quorums.acceptors }, () => duel.machine.initial),
@@ -133,30 +133,38 @@ export const initialDuel = (duel: Duel): DuelState => ({
 /** Returns all enabled transitions, or none once a value is chosen. */
 export function duelSteps(duel: Duel, state: DuelState, environment: DuelEnvironment): DuelStep[] {
   if (state.decided) return [];
-  const steps = environment.leaders.flatMap((leader) => [
-    ...prepareSteps(duel, state, leader, environment),
-    ...deliverySteps(duel, state, leader, environment),
-    ...proposalSteps(duel, state, leader),
-  ]);
-  return environment.allowsCrashes ? [...steps, ...crashSteps(duel, state)] : steps;
+  const steps: DuelStep[] = [];
+  for (const leader of environment.leaders)
+    steps.push(
+      ...prepareSteps(duel, state, leader, environment),
+      ...deliverySteps(duel, state, leader, environment),
+      ...proposalSteps(duel, state, leader),
+    );
+  if (environment.allowsCrashes) steps.push(...crashSteps(duel, state));
+  return steps;
 }
 
+/** A crash is a step only if the acceptor may lose something. */
 const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
-  state.acceptors.map((stateBefore, acceptor) => ({
-    action: { kind: 'crash', acceptor },
-    next: renumberBallots({
-      ...state,
-      acceptors: state.acceptors.map((otherState, index) =>
-        index === acceptor ? machine.restart(stateBefore) : otherState,
-      ),
-    }),
-  }));
+  state.acceptors.flatMap((stateBefore, acceptor): DuelStep[] => {
+    const stateAfter = machine.restart(stateBefore);
+    if (stateAfter === stateBefore) return [];
+    const next = renumberBallots(setAcceptor(state, acceptor, stateAfter));
+    return [{ action: { kind: 'crash', acceptor }, next }];
+  });
+
+const setAcceptor = (
+  state: DuelState,
+  index: AcceptorIndex,
+  acceptor: AcceptorState,
+): DuelState => ({
+  ...state,
+  acceptors: state.acceptors.with(index, acceptor),
+});
 
 const setLeaderAttempt = (state: DuelState, leader: number, attempt: LeaderAttempt): DuelState => ({
   ...state,
-  attempts: state.attempts.map((otherAttempt, index) =>
-    index === leader ? attempt : otherAttempt,
-  ),
+  attempts: state.attempts.with(leader, attempt),
 });
 
 function prepareSteps(
@@ -211,21 +219,22 @@ function isDead(
   { acceptors }: DuelState,
   { ballot, value, answers }: LeaderAttempt,
 ): boolean {
-  const candidateValues =
-    value === null ? Array.from({ length: values }, (_, index) => index) : [value];
   return acceptors.every((acceptor, index) => {
-    if (value !== null && answers[index] === 'voted') return true;
-    const steps = [
-      ...(value === null ? [machine.prepare(acceptor, ballot)] : []),
-      ...candidateValues.map((a) => machine.accept(acceptor, ballot, a)),
-    ];
-    return steps.every(
-      ({ state, replies }) =>
-        replies.every(({ kind }) => kind === 'nack') &&
-        JSON.stringify(state) === JSON.stringify(acceptor),
-    );
+    if (value !== null)
+      return (
+        answers[index] === 'voted' || refuses(acceptor, machine.accept(acceptor, ballot, value))
+      );
+    if (!refuses(acceptor, machine.prepare(acceptor, ballot))) return false;
+    for (let candidate = 0; candidate < values; candidate++)
+      if (!refuses(acceptor, machine.accept(acceptor, ballot, candidate))) return false;
+    return true;
   });
 }
+
+/** Returns true if the step sends only nacks, and leaves the acceptor unchanged. */
+const refuses = (acceptor: AcceptorState, { state, replies }: Step<AcceptorState>): boolean =>
+  replies.every(({ kind }) => kind === 'nack') &&
+  (state === acceptor || JSON.stringify(state) === JSON.stringify(acceptor));
 
 /** Returns true if every live acceptor has replied and the leader cannot proceed. */
 function isRefused(
@@ -285,8 +294,8 @@ function deliverySteps(
 ): DuelStep[] {
   const { ballot, value, answers } = state.attempts[leader]!;
   if (ballot === NO_BALLOT) return [];
-  return answers.flatMap((answer, acceptor): DuelStep[] => {
-    if (answer !== null || ((alive >> acceptor) & 1) === 0) return [];
+  const awaitedAcceptors = membersOf(alive).filter((acceptor) => answers[acceptor] === null);
+  return awaitedAcceptors.map((acceptor) => {
     const stateBefore = state.acceptors[acceptor]!;
     const { state: stateAfter, replies } =
       value === null
@@ -301,35 +310,23 @@ function deliverySteps(
       value === null
         ? { kind: 'promise', leader, acceptor, ballot, refused: wasRefused }
         : { kind: 'vote', leader, acceptor, ballot, value, refused: wasRefused };
-    const attempt = {
-      ballot,
-      value,
-      answers: answers.map((unchangedEntry, index) =>
-        index === acceptor ? firstReply : unchangedEntry,
-      ),
-    };
-    const nextState = setLeaderAttempt(
-      {
-        ...state,
-        acceptors: state.acceptors.map((unchangedEntry, index) =>
-          index === acceptor ? stateAfter : unchangedEntry,
-        ),
-      },
-      leader,
-      attempt,
-    );
-    return [{ action, next: renumberBallots({ ...nextState, decided: isDecided(duel, attempt) }) }];
+    const attempt = { ballot, value, answers: answers.with(acceptor, firstReply) };
+    const nextState = setLeaderAttempt(setAcceptor(state, acceptor, stateAfter), leader, attempt);
+    return { action, next: renumberBallots({ ...nextState, decided: isDecided(duel, attempt) }) };
   });
 }
 
 const isDecided = ({ quorums }: Duel, { answers }: LeaderAttempt): boolean =>
   includesQuorum(
     quorums.phase2,
-    setOf(answers.flatMap((answer, acceptor) => (answer === 'voted' ? [acceptor] : []))),
+    answers.reduce(
+      (set, answer, acceptor) => (answer === 'voted' ? set | (1 << acceptor) : set),
+      0,
+    ),
   );
 
 /**
- * Returns the distinct ballots in the state, ascending. Uses plain loops because it runs on every
+ * Returns the distinct ballots in the state. Uses plain loops because it runs on every
  * transition.
  */
 function ballotsIn({ acceptors, attempts }: DuelState): Ballot[] {
@@ -347,7 +344,7 @@ function ballotsIn({ acceptors, attempts }: DuelState): Ballot[] {
       if (answer !== null && typeof answer === 'object' && answer.vote !== null)
         add(answer.vote.ballot);
   }
-  return ballots.sort((a, b) => a - b);
+  return ballots;
 }
 
 /**
@@ -355,10 +352,10 @@ function ballotsIn({ acceptors, attempts }: DuelState): Ballot[] {
  * identically in the result.
  */
 export function renumberBallots(state: DuelState): DuelState {
-  const sortedBallots = ballotsIn(state);
-  if (sortedBallots.every((ballot, index) => ballot === index + 1)) return state;
+  const ballots = ballotsIn(state);
+  if (ballots.every((_, index) => ballots.includes(index + 1))) return state;
   return mapBallots(state, (ballot) =>
-    ballot === NO_BALLOT ? NO_BALLOT : sortedBallots.indexOf(ballot) + 1,
+    ballots.reduce((rank, other) => (other <= ballot ? rank + 1 : rank), 0),
   );
 }
 

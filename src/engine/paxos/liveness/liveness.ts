@@ -10,13 +10,18 @@
  * renumbering changes no step.
  */
 
-import type { Duel, DuelState } from '../../../../model/liveness/dueling-leaders.js';
+import {
+  type Duel,
+  type DuelState,
+  renumberBallots,
+} from '../../../../model/liveness/dueling-leaders.js';
 import { liveSets } from '../../../../model/properties/possibility.js';
 import { type AcceptorSet, setsOfSize } from '../../../../model/quorum.js';
 import { type TaskProgress, ITEMS_PER_REPORT, runToCompletion } from '../../search-limits.js';
 import {
   type DuelEdge,
   type DuelGraph,
+  duelStateKey,
   findUndecidableState,
   searchDuelGraph,
   shortestPathTo,
@@ -149,6 +154,7 @@ function* findStuckLeader(
   soloAnalysis: SoloLeaderAnalysis,
 ): Generator<TaskProgress, LivenessResult['stuck']> {
   const acceptorSets = liveSets(duel);
+  const checkedKeys = Array.from({ length: duel.leaders }, () => new Set<string>());
   for (const [index, state] of graph.states.entries()) {
     if (index % ITEMS_PER_REPORT === 0)
       yield {
@@ -157,6 +163,11 @@ function* findStuckLeader(
         totalCount: graph.states.length,
       };
     for (let leader = 0; leader < duel.leaders; leader++) {
+      // Many states differ only in the other leaders, which take no more steps.
+      const view = renumberBallots({ ...state, attempts: [state.attempts[leader]!] });
+      const key = duelStateKey(view, false);
+      if (checkedKeys[leader]!.has(key)) continue;
+      checkedKeys[leader]!.add(key);
       for (const liveAcceptors of acceptorSets) {
         const outcome = soloAnalysis.outcome(state, leader, liveAcceptors);
         if (outcome !== 'always')
