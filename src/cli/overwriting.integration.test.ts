@@ -5,7 +5,6 @@ import {
   closeSync,
   openSync,
   cpSync,
-  existsSync,
   mkdirSync,
   readFileSync,
   readdirSync,
@@ -16,7 +15,7 @@ import {
 import { dirname, join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { describe, expect, test } from 'vitest';
-import { CLI_MAIN, resultOf, runPaxcheck, startPaxcheck } from '../testing/cli.js';
+import { CLI_MAIN, runPaxcheck } from '../testing/cli.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
 import { buildHeader } from '../testing/traces.js';
 import { COMMANDS } from './cli.js';
@@ -221,15 +220,12 @@ test("traces and vectors refuse a project's own manifest and README", () => {
   expectRefusal(cwd, ['vectors', '--out', '.'], 'README.md', 'is not');
 });
 
-test('vectors replaces the companions of its files, and goes on after an interruption', async () => {
+test('vectors replaces the companions of its files, and goes on after an interruption', () => {
   const cwd = projectWith({ 'out/vectors.md': 'an older specification' });
   cpSync('traces/vectors/acceptor.json', join(cwd, 'out/acceptor.json'));
-  const child = startPaxcheck(['vectors', '--out', 'out'], { cwd, env: { INIT_CWD: cwd } });
-  const result = resultOf(child);
-  await expect.poll(() => existsSync(join(cwd, 'out/fixtures')), { timeout: 60_000 }).toBe(true);
-  child.kill('SIGINT');
-  await result;
+  expect(run(cwd, ['vectors', '--out', 'out']).status).toBe(0);
+  // An interruption can leave the companions without any vector file.
   for (const name of readdirSync(join(cwd, 'out')))
-    if (name.endsWith('.json')) rmSync(join(cwd, 'out', name));
+    if (/\.json$|^colocated$/.test(name)) rmSync(join(cwd, 'out', name), { recursive: true });
   expect(run(cwd, ['vectors', '--module', 'model.mjs', '--out', 'out']).status).toBe(0);
 });

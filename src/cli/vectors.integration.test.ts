@@ -17,7 +17,7 @@ const hashesIn = (root: string) =>
       .map((path) => [path, hash('sha256', readFileSync(join(root, path)))]),
   );
 
-test('paxcheck vectors regenerates the shipped files, and --json describes each file', () => {
+test('paxcheck vectors copies the shipped files, and --json describes each file', () => {
   const { status, stdout } = runVectors('--out', 'new/out', '--json');
   expect(status).toBe(0);
   const { files } = JSON.parse(stdout) as { files: { file: string; bytes: number }[] };

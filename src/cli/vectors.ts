@@ -1,6 +1,9 @@
-/** `paxcheck vectors`: generates the test vectors. The output is byte-for-byte reproducible. */
+/**
+ * `paxcheck vectors`: copies the built-in test vectors, which `npm run traces` generates, or generates
+ * those of the user's model. The output is byte-for-byte reproducible.
+ */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
@@ -8,8 +11,7 @@ import { UsageError } from '../base/usage-error.js';
 import { fixtureTexts } from '../vectors/fixtures/fixtures.js';
 import { VECTORS_README } from '../vectors/readme.js';
 import type { VectorFile } from '../vectors/table/format.js';
-import { serializeVectorFile } from '../vectors/table/serialize.js';
-import { VECTOR_FILE_IDS, generateVectorFile } from '../vectors/vectors.js';
+import { VECTOR_FILE_IDS } from '../vectors/vectors.js';
 import type { ModelVectorRequest } from './init/model-vectors.js';
 import { type HelpPage, withHelp } from './terminal/help.js';
 import { collectRepeated, integerParser, parseMemorySize } from './terminal/options.js';
@@ -21,9 +23,8 @@ import {
   outputsInFolder,
 } from './terminal/outputs.js';
 import { print } from './terminal/print.js';
-import { createProgressLine } from './terminal/progress.js';
 import { outFolderGuard } from './terminal/save-text.js';
-import { vectorSpecTexts } from './terminal/shipped.js';
+import { packagePath, vectorSpecTexts } from './terminal/shipped.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -99,27 +100,17 @@ const summaryOf = ({ id, groups }: VectorFile, text: string): FileSummary => ({
   bytes: Buffer.byteLength(text),
 });
 
-function writeVectorFile(folder: string, id: string): FileSummary {
-  const vectorFile = generateVectorFile(id);
-  const text = serializeVectorFile(vectorFile);
+function copyVectorFile(folder: string, id: string): FileSummary {
+  const text = readFileSync(packagePath(`traces/vectors/${id}.json`), 'utf8');
   writeInto(folder, `${id}.json`, text);
-  return summaryOf(vectorFile, text);
+  return summaryOf(JSON.parse(text) as VectorFile, text);
 }
 
 function writeVectors(folder: string): FileSummary[] {
   const companions = companionTexts();
   checkFolder(folder, [...companions.keys(), ...VECTOR_FILE_IDS.map((id) => `${id}.json`)]);
-  // These come first, so that an unwritable folder is reported before the slow part.
   for (const [path, text] of companions) writeInto(folder, path, text);
-  const progress = createProgressLine();
-  try {
-    return VECTOR_FILE_IDS.map((id, index) => {
-      progress.update(() => `Generating ${id}.json (${index + 1} of ${VECTOR_FILE_IDS.length})`);
-      return writeVectorFile(folder, id);
-    });
-  } finally {
-    progress.clear();
-  }
+  return VECTOR_FILE_IDS.map((id) => copyVectorFile(folder, id));
 }
 
 function printResult(
