@@ -198,8 +198,8 @@ it('keeps what a node sent before its crash', () => {
 
 it.each(['a,b', 'b,a'])('finds a failure that needs the key order %s in a message', (order) => {
   const beat = () => [to('r', { a: 0, b: 0 }), to('r', { b: 0, a: 0 })];
-  const receive: Group['receive'] = (_, message) =>
-    Object.keys(message as object).join() === order ? { state: FAILED } : [];
+  const receive: Group['receive'] = (count, message) =>
+    count === 0 ? { state: Object.keys(message as object).join() === order ? FAILED : 1 } : [];
   expect(reduced(modelWith({ receive }, { steps: { beat } })).verdict).toBe('unsafe');
 });
 
