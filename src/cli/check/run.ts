@@ -47,7 +47,7 @@ import type { OrderFile } from './order-file.js';
 import { repeatedHeaderError, LineRelocator } from './rotated.js';
 import { isInShard } from './shard.js';
 import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } from './tally.js';
-import { planThreads, findShareableFile } from './thread-plan.js';
+import { type ThreadPlan, planThreads, findShareableFile, wereFilesSlow } from './thread-plan.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 
 export const describeSkippedLines = (file: string, lines: number): string =>
@@ -272,13 +272,25 @@ export class CheckRun {
         ? this.checkInMainThread(sources)
         : checkSharedFile(file, this.task, maxThreads);
     }
-    const plan =
-      requestedThreads === undefined
-        ? await planThreads(sources)
-        : { threads: requestedThreads, sources };
-    return plan.threads === 1
-      ? this.checkInMainThread(plan.sources)
-      : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.checkSource(source));
+    if (requestedThreads !== undefined)
+      return this.checkWith({ threads: requestedThreads, sources });
+    const plan = await planThreads(sources, 'quick');
+    return plan.threads === 1 ? this.checkUntilSlow(plan.sources) : this.checkWith(plan);
+  }
+
+  private checkWith({ threads, sources }: ThreadPlan): AsyncGenerator<FileOutcome> {
+    return threads === 1
+      ? this.checkInMainThread(sources)
+      : checkInThreads(sources, this.task, threads, (source) => this.checkSource(source));
+  }
+
+  /** Checks in the main thread, and plans again for the remaining files if the first are slow. */
+  private async *checkUntilSlow(sources: AsyncGenerator<CheckSource>): AsyncGenerator<FileOutcome> {
+    let fileCount = 0;
+    for await (const source of sources) {
+      yield* this.checkSource(source);
+      if (wereFilesSlow(++fileCount)) yield* this.checkWith(await planThreads(sources, 'slow'));
+    }
   }
 
   private async *checkInMainThread(

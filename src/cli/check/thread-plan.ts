@@ -7,23 +7,34 @@ import { TraceHasher } from '../../trace/files/hashes.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { maxUsableThreads } from '../terminal/options.js';
 
-/**
- * The number of short files that justifies one more thread. Starting a thread takes about as long
- * as checking that many files.
- */
-const FILES_PER_THREAD = 100;
+/** The size of the traces whose check justifies one more thread. */
+const BYTES_PER_THREAD = 100 * 2 ** 18;
 
 /**
- * The size up to which a file counts as one unit of work when choosing the thread count. A larger
- * file counts as several units.
+ * The number of short files that justifies one more thread. Each thread compiles and optimises the
+ * checker anew, which costs as much as checking about 1,000 files that need no search.
  */
-const SHORT_FILE_BYTES = 2 ** 18;
+const FILES_PER_THREAD = { quick: 1000, slow: 100 };
+
+/** Files count as slow once the main thread has used more CPU time than this allows. */
+const QUICK_BUDGET_MS = { startUp: 1000, perFile: 5 };
+
+/** Returns true if the files that this thread has checked were slow, as those with violations are. */
+export const wereFilesSlow = (
+  fileCount: number,
+  cpuMs = process.threadCpuUsage().user / 1000,
+): boolean => cpuMs > QUICK_BUDGET_MS.startUp + fileCount * QUICK_BUDGET_MS.perFile;
 
 /**
  * The number of piped sources after which the estimate of the work stops. They add no work for other
  * threads, and a map yields one for each key, so peeking at all of them would keep every key in memory.
  */
 const MAX_PEEKED_PIPES = 100;
+
+export interface ThreadPlan {
+  readonly threads: number;
+  readonly sources: AsyncGenerator<CheckSource>;
+}
 
 /**
  * Chooses a thread count from the estimated amount of work: one thread for a single file or little
@@ -32,22 +43,26 @@ const MAX_PEEKED_PIPES = 100;
  */
 export async function planThreads(
   sources: AsyncGenerator<CheckSource>,
+  pace: keyof typeof FILES_PER_THREAD,
   maxThreads = maxUsableThreads(),
-): Promise<{ threads: number; sources: AsyncGenerator<CheckSource> }> {
+): Promise<ThreadPlan> {
   const peekedSources: CheckSource[] = [];
   let estimatedWork = 0;
   let pipeCount = 0;
-  while (peekedSources.length < maxThreads || estimatedWork < maxThreads * FILES_PER_THREAD) {
+  while (peekedSources.length < maxThreads || estimatedWork < maxThreads * BYTES_PER_THREAD) {
     const nextSource = await sources.next();
     if (nextSource.done === true) break;
     peekedSources.push(nextSource.value);
-    estimatedWork += estimateWork(nextSource.value);
+    estimatedWork += estimateWork(
+      nextSource.value,
+      Math.ceil(BYTES_PER_THREAD / FILES_PER_THREAD[pace]),
+    );
     if (isPiped(nextSource.value) && ++pipeCount === MAX_PEEKED_PIPES) break;
   }
   return {
     threads: Math.max(
       1,
-      Math.min(maxThreads, peekedSources.length, Math.floor(estimatedWork / FILES_PER_THREAD)),
+      Math.min(maxThreads, peekedSources.length, Math.floor(estimatedWork / BYTES_PER_THREAD)),
     ),
     sources: prependSources(peekedSources, sources),
   };
@@ -66,7 +81,7 @@ const PEEKED_BYTES = 2 ** 22;
  */
 export async function findShareableFile(
   sources: AsyncGenerator<CheckSource>,
-  minBytes = FILES_PER_THREAD * SHORT_FILE_BYTES,
+  minBytes = BYTES_PER_THREAD,
 ): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<CheckSource> }> {
   const peekedSources: CheckSource[] = [];
   for (
@@ -104,13 +119,10 @@ async function hasSeveralTraces(file: string): Promise<boolean> {
 
 const isPiped = (source: CheckSource): boolean => !('kind' in source) && source.isPipe === true;
 
-function estimateWork(source: CheckSource): number {
+function estimateWork(source: CheckSource, minBytes: number): number {
   if ('kind' in source || source.isPipe === true) return 0;
   // An unreadable file is reported later, when it is checked.
-  return Math.max(
-    1,
-    (statSync(source.file, { throwIfNoEntry: false })?.size ?? 0) / SHORT_FILE_BYTES,
-  );
+  return Math.max(minBytes, statSync(source.file, { throwIfNoEntry: false })?.size ?? 0);
 }
 
 async function* prependSources(
