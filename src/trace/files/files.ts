@@ -3,8 +3,9 @@
  * needed. Requires Node.
  */
 
-import { createReadStream, statSync } from 'node:fs';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
 import { plural } from '../../base/base.js';
 import { TraceError, traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
@@ -41,16 +42,18 @@ export interface TraceSourceFile {
  * default of 64 KiB.
  */
 const CHUNK_BYTES = 256 * 1024;
-const PAGE_BYTES = 4096;
 
-/**
- * Returns the read size for a file, which is smaller for small files. When many small files are
- * read, freeing large and mostly unused buffers would otherwise dominate the running time.
- */
-const chunkSizeFor = (file: string): number => {
+/** A stream would cost more than the check of a short trace, so a small file is read at once. */
+async function* readChunks(file: string): AsyncGenerator<Uint8Array> {
   const { size } = statSync(file);
-  return size === 0 ? CHUNK_BYTES : Math.min(CHUNK_BYTES, Math.max(PAGE_BYTES, size));
-};
+  if (size === 0 || size > CHUNK_BYTES)
+    yield* createReadStream(file, { highWaterMark: CHUNK_BYTES });
+  else {
+    // Signals and messages must get their turn between the files of a large folder.
+    await setImmediate();
+    yield readFileSync(file);
+  }
+}
 
 export interface OpenOptions {
   readonly stdin?: AsyncIterable<Uint8Array>;
@@ -105,8 +108,7 @@ function isPipe(path: string): boolean {
   return stats !== undefined && !stats.isFile() && !stats.isDirectory();
 }
 
-const fileOpener = (file: string) => (): AsyncIterable<Uint8Array> =>
-  createReadStream(file, { highWaterMark: chunkSizeFor(file) });
+const fileOpener = (file: string) => (): AsyncIterable<Uint8Array> => readChunks(file);
 
 /**
  * Opens a trace file lazily, so errors surface during reading. `header` is the header of an older

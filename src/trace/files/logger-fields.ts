@@ -106,10 +106,12 @@ export function keepTraceMembers(
   const absentFields = optionalFields.filter(
     (field) => !members.some(({ name }) => name === field),
   );
-  return withoutRepeats(members).filter(
-    (member) =>
-      isTraceField(member.name) ||
-      (!LOGGER_FIELDS.has(member.name) &&
-        findClosestWord(member.name, absentFields, 1) !== undefined),
+  return withoutRepeats(
+    members.filter(
+      (member) =>
+        isTraceField(member.name) ||
+        (!LOGGER_FIELDS.has(member.name) &&
+          findClosestWord(member.name, absentFields, 1) !== undefined),
+    ),
   );
 }

@@ -15,11 +15,20 @@ export function findClosestWord(
     // The distance is at least the difference in length. Testing that first keeps very long words
     // cheap.
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
-    const candidateDistance = editDistance(word.toLowerCase(), candidate.toLowerCase());
+    const [lowerWord, lowerCandidate] = [word.toLowerCase(), candidate.toLowerCase()];
+    if (countForeignLetters(lowerWord, lowerCandidate) >= bestDistance) continue;
+    const candidateDistance = editDistance(lowerWord, lowerCandidate);
     if (candidateDistance < bestDistance)
       [closestWord, bestDistance] = [candidate, candidateDistance];
   }
   return closestWord;
+}
+
+/** Each letter of `word` that `other` lacks needs an edit, and is far cheaper to count. */
+function countForeignLetters(word: string, other: string): number {
+  let count = 0;
+  for (const letter of word) if (!other.includes(letter)) count++;
+  return count;
 }
 
 /** Returns a hint such as `did you mean "ballot"?`, or `fallback` if no candidate is close. */
