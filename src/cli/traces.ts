@@ -1,7 +1,4 @@
-/**
- * `paxcheck traces`: generates the trace corpus from the model. The output is byte-for-byte
- * reproducible.
- */
+/** `paxcheck traces`: copies the trace corpus, which `npm run traces` generates from the model. */
 
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,24 +6,12 @@ import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
 import { isFile } from '../inputs/paths.js';
-import { clientEntries } from '../trace-generator/client-entries.js';
-import type { CorpusEntry } from '../trace-generator/corpus.js';
-import { counterexampleEntries } from '../trace-generator/counterexample-entries.js';
-import { coverageEntries } from '../trace-generator/coverage-entries.js';
-import { designEntries } from '../trace-generator/design-entries.js';
-import { fastEntries } from '../trace-generator/fast-entries.js';
-import { mutantEntries } from '../trace-generator/mutant-entries.js';
-import { registerEntries } from '../trace-generator/register-entries.js';
-import { hiddenEntries, ruleEntries } from '../trace-generator/rule-entries.js';
-import { walkEntries } from '../trace-generator/walk-entries.js';
-import { wholeLogEntries } from '../trace-generator/whole-log/entries.js';
-import { declaringRunStart } from '../trace/wire/versions.js';
-import { writeTrace } from '../trace/write.js';
 import { type HelpPage, withHelp } from './terminal/help.js';
 import { type OutputKind, jsonKind } from './terminal/output-kinds.js';
 import { checkOutputs, outputsInFolder } from './terminal/outputs.js';
 import { print } from './terminal/print.js';
 import { outFolderGuard } from './terminal/save-text.js';
+import { packagePath } from './terminal/shipped.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -40,54 +25,8 @@ const HELP: HelpPage = {
   ],
 };
 
-export const corpusEntries = (): CorpusEntry[] => [
-  ...coverageEntries(),
-  ...ruleEntries(),
-  ...designEntries(),
-  ...hiddenEntries(),
-  ...mutantEntries(),
-  ...fastEntries(),
-  ...registerEntries(),
-  ...clientEntries(),
-  ...wholeLogEntries(),
-  ...walkEntries(),
-  ...counterexampleEntries(),
-];
-
-const corpusFolderName = ({ firstViolation, expectedVerdict }: CorpusEntry): string =>
-  firstViolation === undefined && expectedVerdict === 'conforms' ? 'accepted' : 'rejected';
-
-function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
-  return writeTrace(declaringRunStart(header), events);
-}
-
-const hashOf = (content: string | Buffer): string =>
+export const hashOf = (content: string | Buffer): string =>
   createHash('sha256').update(content).digest('hex');
-
-/** Returns the contents of the corpus files by relative path, including the manifest. */
-export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string> {
-  const files = new Map(
-    entries.map((entry) => [`${corpusFolderName(entry)}/${entry.id}.ndjson`, formatEntry(entry)]),
-  );
-  const manifestEntries = entries.map((entry) => {
-    const file = `${corpusFolderName(entry)}/${entry.id}.ndjson`;
-    const { id, about, bounds, expectedVerdict, firstViolation } = entry;
-    return {
-      id,
-      file,
-      about,
-      bounds,
-      verdict: expectedVerdict,
-      ...(firstViolation !== undefined && firstViolation),
-      sha256: hashOf(files.get(file)!),
-    };
-  });
-  const manifest =
-    '{"format":"paxcheck-corpus","version":1,"traces":[\n' +
-    `${manifestEntries.map((trace) => JSON.stringify(trace)).join(',\n')}\n` +
-    ']}\n';
-  return new Map([...files, ['manifest.json', manifest]]);
-}
 
 const MANIFEST = jsonKind('a manifest of "paxcheck traces"', 'paxcheck-corpus');
 
@@ -95,15 +34,22 @@ const MANIFEST = jsonKind('a manifest of "paxcheck traces"', 'paxcheck-corpus');
 const MANIFEST_ENTRY = /"file":\s*"((?:accepted|rejected)\/[^"/\\]+)"[^]*?"sha256":\s*"(\w+)"/g;
 
 /** Returns the hashes of the traces that were last written to the folder, by relative path. */
-function readEarlierTraces(folder: string): Map<string, string> {
+function readManifest(folder: string): Map<string, string> {
   const file = join(folder, 'manifest.json');
   const text = isFile(file) ? readFileSync(file, 'utf8') : '';
   return new Map([...text.matchAll(MANIFEST_ENTRY)].map(([, path, hash]) => [path!, hash!]));
 }
 
+/** Returns the contents of the shipped traces and their manifest, by relative path. */
+function readShippedCorpus(): Map<string, string> {
+  const folder = packagePath('traces');
+  const paths = [...readManifest(folder).keys(), 'manifest.json'];
+  return new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
+}
+
 /** Writes the files, and deletes the earlier traces that are no longer part of the corpus. */
 export function writeCorpus(folder: string, files: ReadonlyMap<string, string>): void {
-  const earlierTraces = readEarlierTraces(folder);
+  const earlierTraces = readManifest(folder);
   // An interrupted command leaves traces that its manifest does not list yet.
   const traceKindOf = (path: string, text: string): OutputKind => ({
     description: 'listed in a manifest of "paxcheck traces"',
@@ -134,7 +80,7 @@ export const tracesCommand = () =>
     HELP,
   ).action(({ out, json }) => {
     checkOutputs(outputsInFolder('--out', out, [['manifest.json', MANIFEST]]), []);
-    const files = corpusFiles(corpusEntries());
+    const files = readShippedCorpus();
     outFolderGuard(out)(() => writeCorpus(out, files));
     print(
       json

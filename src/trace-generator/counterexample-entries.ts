@@ -26,7 +26,7 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { type TracedModel, tracedSynod, tracedWholeLog } from './traced-model.js';
 
-/** Searches that take too long for `paxcheck traces`. traces/README.md names them too. */
+/** Searches that take too long for `npm run traces`. traces/README.md names them too. */
 const SLOW_MUTANTS: readonly WholeLogMutantId[] = ['chosen-has-votes'];
 
 /**
