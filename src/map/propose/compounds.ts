@@ -14,6 +14,7 @@ const ITEM = `(?:["']?\\w+["']? ?[=:] ?)?["']?${PART_PATTERN}["']?`;
 const GROUP = new RegExp(`^(\\w*) ?[(<[{] ?${ITEM}(?:(?:[,;|] ?| )${ITEM}){1,3} ?[)>\\]}]`);
 const ATOM = '(?:[A-Za-z]+[-_]?[0-9]+|[0-9]+|[A-Za-z]+)';
 const JOINED = new RegExp(`^${ATOM}(?:(?:[-.:/_@#|]|, ?(?=[0-9]))${ATOM}){1,2}(?![\\w=]|[.:]\\w)`);
+const UNLABELLED_PART = new RegExp(`()(${ATOM})`, 'g');
 const LABELLED_PART = new RegExp(`(?:(\\w+)["']? ?[=:] ?["']?)?(${PART_PATTERN})`, 'g');
 
 export const isNumber = (text: string): boolean => /^-?[0-9]+$/.test(text);
@@ -23,7 +24,7 @@ const isLabel = (word: string): boolean =>
 /** Splits a text that `compoundAt` has returned. */
 export function partsOf(text: string): Part[] {
   const start = text.search(/[(<[{]/);
-  const expression = start < 0 ? new RegExp(`()(${ATOM})`, 'g') : LABELLED_PART;
+  const expression = start < 0 ? UNLABELLED_PART : LABELLED_PART;
   return [...text.matchAll(expression)]
     .filter(({ index }) => index > start)
     .map(({ 0: whole, 1: label = '', 2: part = '', index }) => ({
@@ -66,5 +67,6 @@ export function compoundAt(text: string, label: string): string | undefined {
     group !== undefined && !isAfterLabel && isGroup(group, typeName, label)
       ? group
       : [JOINED.exec(text)?.[0]].find((joined) => joined !== undefined && isJoined(joined, label));
-  return partsOf(compound ?? '').some((part) => isNumber(part.text)) ? compound : undefined;
+  if (compound === undefined) return undefined;
+  return partsOf(compound).some((part) => isNumber(part.text)) ? compound : undefined;
 }

@@ -38,9 +38,9 @@ function chunksOf(line: string): Chunk[] {
   let depth = 0;
   for (const { 0: piece, index } of line.matchAll(PIECE)) {
     start ??= index;
-    for (const character of withoutColours(piece)) {
-      if ('([{'.includes(character)) depth++;
-      else if (')]}'.includes(character) && depth > 0) depth--;
+    for (const bracket of withoutColours(piece).match(/[()[\]{}]/g) ?? []) {
+      if ('([{'.includes(bracket)) depth++;
+      else if (depth > 0) depth--;
     }
     if (depth > 0) continue;
     chunks.push({ text: withoutColours(line.slice(start, index + piece.length)), offset: start });

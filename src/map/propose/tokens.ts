@@ -66,7 +66,7 @@ const DECISION = /\b(?:decided|learned|learnt|chosen|reached|consensus(?=:))(?: 
 export const PHRASE = '%{phrase}';
 
 export const withoutColours = (text: string): string =>
-  text.replace(new RegExp(COLOUR.expression, 'g'), '');
+  text.includes('\x1b') ? text.replace(new RegExp(COLOUR.expression, 'g'), '') : text;
 
 /** Escapes regular-expression syntax. Control characters become `\uXXXX`, which still matches. */
 export const escapeLiteral = (text: string): string =>

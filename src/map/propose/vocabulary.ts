@@ -1,5 +1,7 @@
 /** The words that consensus implementations commonly use for protocol steps and their fields. */
 
+import { memoizeByKey } from '../../base/memoize.js';
+
 export type StepKind = 'prepare' | 'promise' | 'accept' | 'accepted' | 'decided';
 
 export interface Step {
@@ -119,11 +121,15 @@ const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
 /** A label such as `prevLogIndex` describes other state, not the step that is being logged. */
 const OTHER_STATE = /\b(?:last|latest|prev|previous|prior|old|max|min|next|seen)\b/;
 
+/** The same few words are looked up at every position of every line. */
+const entriesOfLabel = memoizeByKey((label: string): typeof LABELS => {
+  const words = splitIdentifiers(label).replace(/ (?:id|no|num|number)$/, '');
+  return OTHER_STATE.test(words) ? [] : LABELS.filter(([pattern]) => pattern.test(words));
+});
+
 /** Returns how strongly a label such as `mbal` or `InstanceID` suggests the role, or 0. */
 export function labelConfidence(label: string, role: Role): number {
-  const words = splitIdentifiers(label).replace(/ (?:id|no|num|number)$/, '');
-  if (OTHER_STATE.test(words)) return 0;
-  const entries = LABELS.filter(([pattern]) => pattern.test(words));
+  const entries = entriesOfLabel(label);
   if (role === 'slot' && entries[0]?.[1] === 'from') return 0;
   return entries.find((entry) => entry[1] === role)?.[2] ?? 0;
 }
