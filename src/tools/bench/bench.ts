@@ -13,7 +13,7 @@
  */
 
 import { join } from 'node:path';
-import { driveTasks, startupTasks } from './commands.js';
+import { driveTasks, startupTasks, wholeCommandTasks } from './commands.js';
 import { runMicroBenchmarks } from './loops/loops.js';
 import { describeHost, currentHostInfo } from './machine.js';
 import { modelTask } from './model-tasks.js';
@@ -107,7 +107,10 @@ function tasksFor(
     reductionTask(workload, peers, builds),
   );
   const sets = quick ? [] : SET_WORKLOADS.map((workload) => reductionTask(workload, peers, builds));
-  const commands = [...startupTasks(builds), ...(quick ? [] : driveTasks(builds))];
+  const commands = [
+    ...startupTasks(builds),
+    ...(quick ? [] : [...driveTasks(builds), ...wholeCommandTasks(builds)]),
+  ];
   return Object.entries({ peers: explorations, models, reduction, sets, commands }).flatMap(
     ([part, tasks]) => (only === undefined || only === part ? tasks : []),
   );

@@ -56,8 +56,9 @@ export function createBuiltCopy(folder: string, log: (line: string) => void): st
     log('dist/ is missing or outdated. Compiling the sources into a temporary folder ...');
     compileInto(folder);
   }
-  // The copy needs package.json to load as ES modules, and node_modules for its dependencies.
+  // The copy needs package.json to load as ES modules, and the rest for what its commands read.
   cpSync(join(REPO_ROOT, 'package.json'), join(folder, 'package.json'));
-  symlinkSync(join(REPO_ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
+  for (const name of ['node_modules', 'conformance', 'spec', 'traces'])
+    symlinkSync(join(REPO_ROOT, name), join(folder, name), 'junction');
   return join(folder, CLI_ENTRY);
 }
