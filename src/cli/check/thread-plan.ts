@@ -17,7 +17,7 @@ const BYTES_PER_THREAD = 100 * 2 ** 18;
 const FILES_PER_THREAD = { quick: 1000, slow: 100 };
 
 /** Files count as slow once the main thread has used more CPU time than this allows. */
-const QUICK_BUDGET_MS = { startUp: 1000, perFile: 5 };
+const QUICK_BUDGET_MS = { startUp: 2000, perFile: 5 };
 
 /** Returns true if the files that this thread has checked were slow, as those with violations are. */
 export const wereFilesSlow = (
