@@ -20,6 +20,8 @@ const EMPTY_LIST = 0;
 export class EagerSends {
   /** True once the search must take send-only moves like any others. */
   hasGivenUp = false;
+  /** False until the search meets a send-only move, so that other models pay nothing per move. */
+  private isActive = false;
   /** Lists of a receiver and an envelope for each message, each followed by `ABSENT`. */
   private readonly lists = new IntList();
   private readonly listOffsets = new ViewColumns(1);
@@ -48,11 +50,18 @@ export class EagerSends {
     );
   }
 
+  /** The first send-only move refutes the pass, because the runs so far could not be replayed. */
+  noteExpansion(node: number, view: number): void {
+    if (!this.isActive && this.learnList(node, view) !== EMPTY_LIST)
+      this.isActive = this.deadMessages.isRefuted = true;
+  }
+
   /**
    * Adds to a row of views all that its nodes can send, and returns true if any of it was new.
    * `closed` is a row that has nothing to add, so the views that both share are skipped.
    */
   close(row: Int32Array, closed?: Int32Array): boolean {
+    if (!this.isActive) return false;
     const { views } = this;
     const nodeCount = views.locals.length;
     let messageCount = 0;
