@@ -137,8 +137,8 @@ export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
     peerStates: 1_066_308,
     bug: 'bug=stale',
   },
-  // Too large for Stateright, even folded. The count is that of `--reduce` with folding by hand.
-  { ...raft(2), states: 268_737 },
+  // Too large for Stateright, even folded. The count is that of the reduced search.
+  { ...raft(2), states: 124_803 },
 ];
 
 export const QUICK_REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
