@@ -203,6 +203,44 @@ it.each(['a,b', 'b,a'])('finds a failure that needs the key order %s in a messag
   expect(reduced(modelWith({ receive }, { steps: { beat } })).verdict).toBe('unsafe');
 });
 
+it.each(['a,b', 'b,a'])(
+  'finds a failure that needs the key order %s in one of two replies',
+  (order) => {
+    const reply: Group['receive'] = (_, request) =>
+      request === 'short'
+        ? to('r', { a: 0, b: 0 })
+        : { send: [{ b: 0, a: 0 }, 'z'].map((message) => to('r', message).send) };
+    const receive: Group['receive'] = (count, message) => {
+      if (message === 'z') return count === 1 ? { state: FAILED } : [];
+      return count === 0 && Object.keys(message as object).join() === order ? { state: 1 } : [];
+    };
+    for (const requests of [
+      ['short', 'long'],
+      ['long', 'short'],
+    ]) {
+      const steps = { ask: () => requests.map((request) => to('s', request)) };
+      const model = modelWith({ receive, steps }, { receive: reply, steps: {} });
+      const result = reduced(model);
+      expect(result.verdict).toBe('unsafe');
+      expectRealRuns(model, result, requests.join());
+    }
+  },
+);
+
+it('stops replies that double in size after a few hops', () => {
+  let longest = 0;
+  const receive: Group['receive'] = (_, text, { from }) => {
+    longest = Math.max(longest, (text as string).length);
+    return longest > 1e5 ? [] : to(from, (text as string).repeat(2));
+  };
+  const model = modelWith(
+    { receive, steps: { fail: () => ({ state: FAILED }) } },
+    { receive, steps: { serve: () => to('r', 'x') } },
+  );
+  expect(reduced(model).verdict).toBe('unsafe');
+  expect(longest).toBeLessThan(1000);
+});
+
 it.each([
   [Infinity, { verdict: 'inconclusive', limit: 'states' }],
   [280, { verdict: 'unsafe' }],
@@ -232,4 +270,18 @@ it('reports the run to an exception with the send-only step that causes it', () 
     'broken',
   );
   expect(runs).toEqual([[2]]);
+});
+
+it("reports the run to a property's exception with the send-only step that it needs", () => {
+  const holds = ({ nodes }: Model['initial']): boolean => {
+    if (nodes.receivers.r === 1) throw new Error('broken');
+    return true;
+  };
+  const properties = [{ name: 'P', kind: 'state', holds }] as const;
+  const runs: (readonly number[])[] = [];
+  const onFailure = (run: readonly number[]): void => void runs.push(run);
+  expect(() =>
+    exploreProtocol({ ...modelWith({}), properties }, { reduce: true, onFailure }),
+  ).toThrow('broken');
+  expect(runs).toEqual([[0]]);
 });

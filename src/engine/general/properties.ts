@@ -98,8 +98,7 @@ export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly Pr
 const isStep = (step: { readonly next: unknown } | null | undefined): boolean =>
   step?.next !== undefined;
 
-const notReplayed = (name: string): ModelError =>
-  notDeterministic(`The run that decides ${name} could not be replayed`);
+const notReplayed = (name: string): ModelError => new ReplayError(`The run that decides ${name}`);
 
 /** Tracks which properties still lack a counterexample or, for reachability, a witness. */
 export class Findings<S, A> {
@@ -230,3 +229,10 @@ export const notDeterministic = (observation: string): ModelError =>
     'Let the steps and properties depend only on the state: no Math.random, clock or outer variable. ' +
       'Return one step for each possible outcome.',
   );
+
+export class ReplayError extends ModelError {
+  constructor(run: string) {
+    const { code, message, hint } = notDeterministic(`${run} could not be replayed`);
+    super(code, message, hint);
+  }
+}

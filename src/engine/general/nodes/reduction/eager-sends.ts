@@ -15,6 +15,9 @@ import type { DeadMessages } from './dead-messages.js';
 /** A move that sets off more messages than this is taken to start an endless chain of replies. */
 const MAX_MESSAGES_PER_MOVE = 256;
 
+/** So is a longer chain than this, because each reply may be a multiple of the last in size. */
+const MAX_HOPS = 8;
+
 const EMPTY_LIST = 0;
 
 export class EagerSends {
@@ -27,6 +30,9 @@ export class EagerSends {
   private readonly listOffsets = new ViewColumns(1);
   /** By node and local state, the effects of the steps that do not read the inbox. */
   private readonly stepEffects: (readonly NumberedEffect[] | undefined)[][];
+  /** The row at the start of the latest hop, and those of its views that were new then. */
+  private readonly hopStart: Int32Array;
+  private readonly senders: Int32Array;
 
   constructor(
     private readonly cluster: Cluster,
@@ -35,6 +41,8 @@ export class EagerSends {
   ) {
     this.lists.push(ABSENT);
     this.stepEffects = cluster.nodes.map(() => []);
+    this.hopStart = new Int32Array(cluster.nodes.length);
+    this.senders = new Int32Array(cluster.nodes.length);
   }
 
   get bytes(): number {
@@ -62,27 +70,30 @@ export class EagerSends {
    */
   close(row: Int32Array, closed?: Int32Array): boolean {
     if (!this.isActive) return false;
-    const { views } = this;
-    const nodeCount = views.locals.length;
+    const { views, hopStart, senders } = this;
     let messageCount = 0;
-    for (let node = 0; node < nodeCount; node++) {
-      const view = row[node]!;
-      if (view === closed?.[node]) continue;
-      let send = this.listOffsets.get(view, 0);
-      if (send === ABSENT) send = this.learnList(node, view);
-      const { items } = this.lists;
-      let firstChanged = nodeCount;
-      for (; items[send] !== ABSENT; send += 2) {
-        const receiver = items[send]!;
-        const next = views.viewAfterSending(receiver, row[receiver]!, items[send + 1]!);
-        if (next === row[receiver]) continue;
-        if (++messageCount > MAX_MESSAGES_PER_MOVE) this.giveUp();
-        row[receiver] = next;
-        firstChanged = Math.min(firstChanged, receiver);
+    for (let hop = 1; ; hop++) {
+      const earlierCount = messageCount;
+      const done = hop === 1 ? closed : hopStart;
+      for (let node = 0; node < senders.length; node++) {
+        senders[node] = row[node] === done?.[node] ? ABSENT : row[node]!;
+        hopStart[node] = row[node]!;
       }
-      node = Math.min(node, firstChanged - 1);
+      for (let node = 0; node < senders.length; node++) {
+        const view = senders[node]!;
+        if (view === ABSENT) continue;
+        let send = this.listOffsets.get(view, 0);
+        if (send === ABSENT) send = this.learnList(node, view);
+        for (const { items } = this.lists; items[send] !== ABSENT; send += 2) {
+          const receiver = items[send]!;
+          const next = views.viewAfterSending(receiver, row[receiver]!, items[send + 1]!);
+          if (next === row[receiver]) continue;
+          if (++messageCount > MAX_MESSAGES_PER_MOVE || hop > MAX_HOPS) this.abort();
+          row[receiver] = next;
+        }
+      }
+      if (messageCount === earlierCount) return messageCount > 0;
     }
-    return messageCount > 0;
   }
 
   private learnList(node: number, view: number): number {
@@ -106,7 +117,7 @@ export class EagerSends {
     } catch (error) {
       if (isFatal(error)) throw error;
       // The search meets the exception again with a run to it, unless a violation comes first.
-      this.giveUp();
+      this.abort();
     }
     const offset = lists.length === start ? EMPTY_LIST : start;
     if (offset !== EMPTY_LIST) lists.push(ABSENT);
@@ -120,12 +131,16 @@ export class EagerSends {
     );
   }
 
-  /** Throws if anything has been sent at once, because the runs so far could not be replayed. */
-  private giveUp(): void {
+  /** Returns true if the search must start afresh, because something has been sent at once. */
+  giveUp(): boolean {
     const { deadMessages } = this;
     this.hasGivenUp = true;
-    if (!deadMessages.hasEagerMessages.includes(true)) return;
+    if (!deadMessages.hasEagerMessages.includes(true)) return false;
     deadMessages.hasMisledModel = deadMessages.isRefuted = true;
-    throw new Error('The search restarts, and no longer sends at once.');
+    return true;
+  }
+
+  private abort(): void {
+    if (this.giveUp()) throw new Error('The search restarts, and no longer sends at once.');
   }
 }

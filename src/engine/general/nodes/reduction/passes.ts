@@ -4,6 +4,7 @@ import { clusterBehind } from '../../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { Frontier } from '../../frontier.js';
 import { isFatal } from '../../model-error.js';
+import { ReplayError } from '../../properties.js';
 import { type GeneralSearchOptions, type SearchOutcome, GeneralSearch } from '../../search.js';
 import type { MessageReduction } from '../../types.js';
 import { NodeFrontier } from '../node-frontier.js';
@@ -13,6 +14,7 @@ import { Pursuit } from '../sets/pursuit.js';
 import { Turns } from '../sets/turns.js';
 import type { DeadMessages } from './dead-messages.js';
 import type { EagerSends } from './eager-sends.js';
+import { SeesDeadMessages } from './obstacle.js';
 import { markDetour } from './unreduced-run.js';
 
 /**
@@ -68,10 +70,6 @@ export function* searchInPasses<S, A>(
       const isViolated = result?.kind === 'violation';
       options.progress?.(isViolated ? { ...progress, violated: result.violated } : progress);
     },
-    onFailure(stepIndices) {
-      const { frontier } = attempt;
-      if (!frontier.isRefuted) options.onFailure?.(frontier.protocolStepsOf(stepIndices));
-    },
   };
   for (let passes = 1; ; passes++) {
     const { frontier, deadMessages, eagerSends, turns, pursuit } = attempt;
@@ -111,11 +109,13 @@ export function* searchInPasses<S, A>(
 /** Returns undefined if the pass must be repeated. */
 function* runPass<S, A>(
   protocol: Protocol<S, A>,
-  { frontier, turns, pursuit }: Attempt<S, A>,
+  { frontier, eagerSends, turns, pursuit }: Attempt<S, A>,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A> | undefined> {
+  let failedRun: readonly number[] | undefined;
+  const onFailure = (run: readonly number[]): void => void (failedRun = run);
   try {
-    const search = new GeneralSearch(protocol, frontier, options);
+    const search = new GeneralSearch(protocol, frontier, { ...options, onFailure });
     yield* turns.explore(search);
     const { result } = turns;
     const hasRun = result?.kind === 'violation' && (yield* pursuit.explore(search, result));
@@ -127,6 +127,14 @@ function* runPass<S, A>(
   } catch (error) {
     // A refuted pass checks no property, so the search may be meant to end before this error.
     if (frontier.isRefuted && !isFatal(error)) return undefined;
+    // The run to an exception lacks the eager sends of the step that threw. A replay omits some
+    // too, and may then deliver a message with another order of keys.
+    const hasModelThrown =
+      failedRun !== undefined && !isFatal(error) && !(error instanceof SeesDeadMessages);
+    if ((hasModelThrown || error instanceof ReplayError) && eagerSends?.giveUp() === true)
+      return undefined;
+    if (failedRun !== undefined && !frontier.isRefuted)
+      options.onFailure?.(frontier.protocolStepsOf(failedRun));
     throw error;
   }
 }
