@@ -3,11 +3,11 @@
  * values. The search runs in a web worker, so the page stays responsive.
  */
 
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
-import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
+import { type ClusterConfig, namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
 import { DISK_LOSS_MUTANT } from '../run/disk-loss.js';
 import { type SearchGoal, describeGoal } from '../run/goal.js';
 import { formatRunAction, serializeRunAction } from '../run/run-action.js';
@@ -49,9 +49,9 @@ function startWorker(): Worker {
 
 /**
  * A hook that runs one search at a time in a web worker. It returns the current request and status,
- * and functions to start and cancel a search.
+ * and functions to start and cancel a search. A change of the cluster discards the search.
  */
-function useSearchWorker() {
+function useSearchWorker(config: ClusterConfig) {
   const [request, setRequest] = useState<SearchRequest | null>(null);
   const [status, setStatus] = useState<SearchStatus>({ kind: 'idle' });
   const worker = useRef<Worker | null>(null);
@@ -59,7 +59,11 @@ function useSearchWorker() {
     worker.current?.terminate();
     worker.current = null;
   };
-  useEffect(() => stopWorker, []);
+  useLayoutEffect(() => {
+    setRequest(null);
+    setStatus({ kind: 'idle' });
+    return stopWorker;
+  }, [JSON.stringify(config)]);
   const startSearch = (newRequest: SearchRequest): void => {
     stopWorker();
     setRequest(newRequest);
@@ -100,7 +104,7 @@ const listGoals = (run: Run, blockedActions: readonly Action[]): readonly Search
 export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps) {
   const [goalKey, setGoalKey] = useState('disagreement');
   const [isFromHere, setFromHere] = useState(false);
-  const { request, status, startSearch, cancel } = useSearchWorker();
+  const { request, status, startSearch, cancel } = useSearchWorker(run.config);
   const goals = listGoals(run, blockedActions);
   const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
   const search = (): void => {
@@ -213,7 +217,7 @@ function OutcomeText({
     case 'failed':
       return <p class="bad-text">The search failed: {status.message}.</p>;
     case 'impossible':
-      return <p class="bad-text">The search cannot start: {status.reason}.</p>;
+      return <p class="bad-text">The search cannot start. {status.reason}</p>;
     case 'never':
       return (
         <p class="good-text">
@@ -237,6 +241,8 @@ function OutcomeText({
             : `The shortest run to ${goalDescription} has ${status.actions.length} ` +
               `steps${request.from > 0 ? ` after step ${request.from}` : ''}.`}{' '}
           The search explored {plural(status.states, 'state')}, counting symmetric states once.
+          {status.ballots !== undefined &&
+            ` It tried only ${status.ballots} ballots, because this cluster is too large to search.`}
         </p>
       );
   }

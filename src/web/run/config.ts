@@ -12,6 +12,7 @@ import { flexible, majorities, type Quorums } from '../../../model/quorum.js';
 import { register } from '../../../model/register.js';
 import { type Synod, synod } from '../../../model/synod.js';
 import { type Names, type Value, type Vote, PLAIN_NAMES } from '../../../model/types.js';
+import { plural } from '../../base/base.js';
 import { type TraceOrigin, namesFromOrigin, protocolFromOrigin } from './origin.js';
 
 /** Majority quorums, or the quorum sizes for phase 1 and phase 2. */
@@ -223,12 +224,12 @@ export const describeCluster = ({
   isRegister,
   slots,
 }: ClusterConfig): string =>
-  `${acceptors} acceptors, ${leaders} leaders, ${ballots} ballots, ` +
+  `${plural(acceptors, 'acceptor')}, ${plural(leaders, 'leader')}, ${plural(ballots, 'ballot')}, ` +
   (isRegister
     ? 'a register'
     : slots !== undefined
       ? `a replicated log of ${slots} slots`
-      : `${values} values`) +
+      : plural(values, 'value')) +
   ', ' +
   (quorums === 'majority'
     ? 'majority quorums'

@@ -123,13 +123,25 @@ describe('searching for the shortest run', () => {
     ]).toEqual(['a lost update', 'two chosen values']);
   });
 
+  it('tries two ballots in an oversized register, and gives no advice about values', () => {
+    const config = { isRegister: true, ballots: 5, values: 5 } as const;
+    expect(searchFor({ ...config, mutants: ['A5'] }, { kind: 'disagreement' })).toMatchObject({
+      kind: 'found',
+      ballots: 2,
+    });
+    expect(searchFor(config, { kind: 'disagreement' })).toMatchObject({
+      kind: 'impossible',
+      reason: expect.stringMatching(/Use fewer ballots\.$/),
+    });
+  });
+
   it('reports its progress at the state limit, an oversized cluster, and a goal that already holds', () => {
     const outcome = searchFor({}, { kind: 'disagreement' }, '', { maxStates: 5000 });
     expect(outcome).toMatchObject({ kind: 'limit', length: expect.any(Number) });
     expect(outcome.kind === 'limit' && outcome.states > 5000 && outcome.length > 3).toBe(true);
     expect(searchFor({ ballots: 8, values: 4 }, { kind: 'disagreement' })).toMatchObject({
       kind: 'impossible',
-      reason: expect.stringContaining(';'),
+      reason: expect.stringMatching(/\d\. Use fewer ballots or values\.$/),
     });
     expect(
       searchFor(

@@ -10,6 +10,7 @@ import { Search } from '../../engine/paxos/bfs/search.js';
 import { reorderForReading } from '../../engine/paxos/counterexample/reorder.js';
 import { buildCounterexample } from '../../engine/paxos/counterexample/run.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { normalizeConfig } from './config.js';
 import { type SearchGoal, goalProperties, symmetryForGoal } from './goal.js';
 import { serializeRunAction } from './run-action.js';
 import { type Run, clusterAt, executeRun } from './run.js';
@@ -19,6 +20,9 @@ import { type Run, clusterAt, executeRun } from './run.js';
  * states fit in a phone's memory.
  */
 export const MAX_SEARCH_STATES = 3_000_000;
+
+/** The number of ballots to try if a cluster is too large to search. Most bugs need no more. */
+const FALLBACK_BALLOTS = 2;
 
 /** A request to search for a shortest run, as plain data that can be sent to the web worker. */
 export interface SearchRequest {
@@ -32,9 +36,14 @@ export interface SearchRequest {
 export type SearchOutcome =
   /**
    * The search reached its goal. `actions` holds the steps from the search's starting state, in the
-   * compact notation that URLs use.
+   * compact notation that URLs use. `ballots` is set if the search used fewer than the cluster has.
    */
-  | { readonly kind: 'found'; readonly actions: readonly string[]; readonly states: number }
+  | {
+      readonly kind: 'found';
+      readonly actions: readonly string[];
+      readonly states: number;
+      readonly ballots?: number;
+    }
   /** No run within the cluster's bounds reaches the goal. */
   | { readonly kind: 'never'; readonly states: number }
   /** The state limit was reached after all runs of up to `length` steps had been explored. */
@@ -53,9 +62,22 @@ export function* findShortestRun(
   try {
     return yield* search(execution.protocol, start, goal, maxStates, onProgress);
   } catch (error) {
-    if (error instanceof LimitError)
-      return { kind: 'impossible', reason: `${error.message}; ${error.hint}` };
-    throw error;
+    if (!(error instanceof LimitError)) throw error;
+    const { ballots, origin, isRegister, slots } = run.config;
+    if (
+      ballots > FALLBACK_BALLOTS &&
+      from === 0 &&
+      origin === undefined &&
+      goal.kind !== 'enabled'
+    ) {
+      const config = normalizeConfig({ ...run.config, ballots: FALLBACK_BALLOTS });
+      const request: SearchRequest = { run: { config, actions: [] }, from, goal, maxStates };
+      const outcome = yield* findShortestRun(request, onProgress);
+      if (outcome.kind === 'found') return { ...outcome, ballots: FALLBACK_BALLOTS };
+    }
+    // Only single-decree Paxos has a control for the number of values.
+    const hint = isRegister || slots !== undefined ? 'Use fewer ballots.' : error.hint;
+    return { kind: 'impossible', reason: `${error.message} ${hint}` };
   }
 }
 

@@ -1,10 +1,10 @@
 /**
  * A drawer that overlays the main screen. The drawer takes the keyboard focus when it opens, and
- * returns the focus to the previous element when it closes.
+ * returns the focus to the previous element when it closes. Escape closes it.
  */
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 
 export function Drawer({
   title,
@@ -24,6 +24,16 @@ export function Drawer({
         ? previouslyFocusedElement.focus()
         : undefined;
   }, []);
+  useLayoutEffect(() => {
+    const closeOnEscape = (event: KeyboardEvent): void => {
+      if (event.key !== 'Escape') return;
+      // The same key press must not also end presentation mode.
+      event.stopPropagation();
+      close();
+    };
+    addEventListener('keydown', closeOnEscape, true);
+    return () => removeEventListener('keydown', closeOnEscape, true);
+  });
   return (
     <aside class="drawer" aria-label={title} ref={drawerElement} tabIndex={-1}>
       <div class="panel-head">

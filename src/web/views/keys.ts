@@ -53,7 +53,11 @@ export const KEY_BINDINGS: readonly {
     description: 'Go forward, or press the button that Tab has reached',
     command: 'forward',
   },
-  { key: 'Escape', description: 'Close the Lab or end presentation mode', command: 'leave' },
+  {
+    key: 'Escape',
+    description: 'Close the Lab or the report, or end presentation mode',
+    command: 'leave',
+  },
   { key: 'l', description: 'Open or close the Lab (settings, search and export)', command: 'lab' },
   { key: 'Home', description: 'Go to the start', command: 'first' },
   { key: 'End', description: 'Go to the last step', command: 'last' },
