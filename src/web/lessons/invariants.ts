@@ -52,8 +52,11 @@ const BREACHES: Readonly<Record<string, string>> = {
 
 const countOf = (count: number, noun: string): string => `${count} ${noun}${count > 1 ? 's' : ''}`;
 
+const mayDecideUnchosen = (config: Run['config']): boolean =>
+  hasFaultyLearner(config) || Boolean(config.origin?.decided.length);
+
 function sentenceOf({ config }: Run, { property: { name, sentence } }: PropertyVerdict): string {
-  if (name === 'Agreement' && hasFaultyLearner(config)) return 'At most one value is decided.';
+  if (name === 'Agreement' && mayDecideUnchosen(config)) return 'At most one value is decided.';
   if (name === 'Agreement' && config.slots) return 'A slot chooses at most one value.';
   if (name === 'OneValuePerBallot' && config.slots) return 'A ballot has one value per slot.';
   return ARGUMENT[name] ?? OTHER_SENTENCES[name] ?? sentence;
@@ -66,7 +69,7 @@ function reasonOf(run: Run, { property, firstStep, violationReason }: PropertyVe
   // The model's example of two such quorums need not be the pair that the run uses.
   if (property.name === 'QuorumsIntersect' && quorums !== 'majority' && origin === undefined)
     return `among ${acceptors} acceptors, ${countOf(quorums[0], 'promise')} can miss ${countOf(quorums[1], 'vote')}`;
-  if (property.name === 'Agreement' && !hasFaultyLearner(run.config))
+  if (property.name === 'Agreement' && !mayDecideUnchosen(run.config))
     return violationReason.replace(/decided \(chosen: .*/, 'chosen');
   const step = steps[firstStep! - 1];
   if (property.name !== 'PromiseKept' || step === undefined || !('acceptor' in step.action))
@@ -111,6 +114,7 @@ export function invariantsAt(
     if (claimOf(verdict) !== undefined) return true;
     const { name } = verdict.property;
     if (name === goal || scope === 'goal') return name === goal;
+    if (name === 'ChosenWasAskedFor') return true;
     if (name in ARGUMENT && (scope === 'all' || isBroken(verdict))) return true;
     // Most other invariants only repeat a failure of the argument.
     return verdict === firstBroken || (scope !== 'all' && name === scope.subject);

@@ -112,6 +112,8 @@ export interface ClientRequest {
 }
 
 export interface Lesson {
+  /** The index of the slot whose first chosen value r2 does not learn, whatever the answer. */
+  readonly missedSlot?: number;
   /** The headline, which must fit on one line of a phone. */
   readonly title: string;
   /** The invariant that the lesson teaches. The page shows it with the answer. */

@@ -95,6 +95,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
   {
     title: 'Is a trimmed slot empty?',
     invariant: 'PromiseReportsHighestVote',
+    missedSlot: 0,
     introduction:
       'Acceptors trim (compact) old slots of the log to save space. First, p1 gets x1 chosen ' +
       'in slot 1. Replica r1 learns that, but r2 does not.',

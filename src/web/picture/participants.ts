@@ -25,6 +25,8 @@ export interface Participants {
   readonly playback: Playback;
   readonly config: ClusterConfig;
   readonly requests: readonly ClientRequest[];
+  /** The slot whose first chosen value r2 does not learn. */
+  readonly missedSlot?: number | undefined;
   /** Wrong decisions up to this step would give away a lesson's answer. -1 after the answer. */
   readonly lastConcealedStep: number;
   /** Set while what is chosen would give away the answer. The replicas learn it only afterwards. */
@@ -98,7 +100,7 @@ export function clientMessages(participants: Participants, cursor: number): Scen
 
 /** If two values are chosen in a slot, r1 learns the first, and r2 only the second. */
 function replicas(
-  { playback, requests, concealsChoices }: Participants,
+  { playback, requests, missedSlot, concealsChoices }: Participants,
   cursor: number,
 ): SceneNode[] {
   const { names } = playback;
@@ -106,7 +108,9 @@ function replicas(
   const finalLog = chosenLogAt(playback, playback.rows.length);
   const factsOf = (replica: number, step: number): SceneFact[] => {
     const log = chosenLogAt(playback, concealsChoices ? 0 : step).map((values, slot) =>
-      values.find((value) => value === finalLog[slot]!.at(-replica)),
+      values
+        .slice(slot === missedSlot ? replica : 0)
+        .find((value) => value === finalLog[slot]!.at(-replica)),
     );
     const executed = executedOf(log);
     if (!isBank)

@@ -87,6 +87,14 @@ interface StoredState {
 const isFaultyAt = ({ rows }: Playback, lane: number, step: number): boolean =>
   rows.slice(0, step).some(({ fault }) => fault?.laneIndex === lane);
 
+/** A faulty acceptor can vote below the vote that it keeps. Both show until its next step. */
+function unstoredVoteOf(rows: Playback['rows'], lane: number, kept: readonly Vote[]): Vote[] {
+  const reply = rows.filter(({ laneIndex }) => laneIndex === lane).at(-1)?.reply;
+  if (reply?.value === undefined || kept.length === 0) return [];
+  const { ballot, value } = reply;
+  return kept.every((vote) => vote.ballot > ballot) ? [{ ballot, value }] : [];
+}
+
 /** A mutant's state can have any shape. A missing field is inferred from the sent messages. */
 function acceptorAt(source: PictureSource, acceptor: number, step: number): AcceptorFigure {
   const { run, playback, concealedAcceptor } = source;
@@ -94,8 +102,9 @@ function acceptorAt(source: PictureSource, acceptor: number, step: number): Acce
   const { state, history } = playback.clusterAt(step).acceptors[acceptor]!;
   const stored = (state ?? {}) as StoredState;
   const { promised = maxBal(history), vote = highestVote(history) } = stored;
-  const votes = (stored.votes ?? [vote]).filter((cast) => cast !== null);
+  const kept = (stored.votes ?? [vote]).filter((cast) => cast !== null);
   const lane = run.config.leaders + acceptor;
+  const votes = [...kept, ...unstoredVoteOf(rows.slice(0, step), lane, kept)];
   const hasCrashed = rows[step - 1]?.shape === 'crash' && rows[step - 1]!.laneIndex === lane;
   const isDown = acceptorsDownAfter(run.actions.slice(0, step)).has(acceptor);
   const promiseAs = (text: string): string =>

@@ -2,8 +2,14 @@
 
 import { type CheckResult, checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import { formatTraceTitle } from '../../report/check/check-report.js';
+import { eventAt } from '../../report/check/event-lookup.js';
 import { findCause } from '../../report/check/summary.js';
-import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
+import {
+  EXPECTED_KNOWN_FORMAT,
+  TraceError,
+  describeError,
+  traceError,
+} from '../../trace/parse/errors.js';
 import { toUtf8 } from '../../trace/parse/text.js';
 import { groupParts } from '../../trace/parts.js';
 import { type Trace, TraceReader, collectTrace } from '../../trace/trace.js';
@@ -25,11 +31,10 @@ export interface LoadedTrace {
   /** The slot that the page currently displays, if the trace is of a replicated log. */
   readonly slot: number | undefined;
   /**
-   * The trace prepared for display with a ballot table. It is null if `eventSteps` is set, or if the
-   * checker retained no slot of a replicated log.
+   * The trace prepared for display with a ballot table. It is null if `eventSteps` is set.
    */
   readonly playback: TracePlayback | null;
-  /** Set for a protocol that the ballot table cannot describe. */
+  /** Set for a protocol or a violation that the ballot table cannot describe. */
   readonly eventSteps?: GeneralSteps;
   /** The step number of the first violation, or null if there is none. */
   readonly firstViolationStep: number | null;
@@ -83,10 +88,17 @@ export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
     );
     return { kind: 'loaded', trace: traceChoices[initialIndex]!.loadTrace() };
   } catch (error) {
-    if (error instanceof TraceError) return { kind: 'error', message: describeError(error) };
+    if (error instanceof TraceError) return { kind: 'error', message: describePageError(error) };
     throw error;
   }
 }
+
+/** The page has no maps, so it cannot tell whether the command line would know a format. */
+const describePageError = (error: TraceError): string =>
+  error.expected === EXPECTED_KNOWN_FORMAT
+    ? `${error.location.file}:${error.location.line}: This file is not a trace, because it does not start with a header. [${error.code}]\n` +
+      '  hint: To open the log files of a system such as Ceph or etcd, pass all of them to "paxcheck web".'
+    : describeError(error);
 
 /**
  * Throws if two different files have the same trace header. Such files may be parts of one rotated
@@ -134,9 +146,11 @@ async function checkTraces(
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
 
-/** The checker keeps only the decisions of an incomplete Fast Paxos trace. */
-const withAllEvents = (result: CheckResult, { events }: Trace): CheckResult =>
-  result.unseen === undefined ? result : { ...result, trace: { ...result.trace, events } };
+/** The checker keeps only some events of a replicated log or an incomplete Fast Paxos trace. */
+const withAllEvents = (result: CheckResult, { header, events }: Trace): CheckResult =>
+  result.unseen === undefined && !isMultiPaxos(header)
+    ? result
+    : { ...result, trace: { ...result.trace, events } };
 
 interface SelectorEntry {
   readonly title: string;
@@ -147,7 +161,8 @@ interface SelectorEntry {
 
 /**
  * Returns the entries of the page's trace selector for one checked trace. For a replicated log
- * there is one entry per slot, and slots with violations come first.
+ * there is one entry per slot, and slots with violations come first. An entry for the whole trace
+ * precedes them if no slot has the line that the verdict names.
  */
 function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEntry[] {
   const traceTitle = `${result.verdict}${isOneOfMany ? `: ${formatTraceTitle(result)}` : ''}`;
@@ -159,14 +174,18 @@ function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEnt
   const candidateSlots = new Set([...violatingSlots, ...(result.slots?.keys() ?? [])]);
   const slots = [...candidateSlots].filter((slot) => result.slots?.has(slot));
   const hasProblem = result.verdict !== 'conforms';
-  if (!isMultiPaxos(result.trace.header) || slots.length === 0)
-    return [{ title: traceTitle, result, slot: undefined, hasProblem }];
-  return slots.slice(0, MAX_SLOTS).map((slot): SelectorEntry => ({
+  const whole: SelectorEntry = { title: traceTitle, result, slot: undefined, hasProblem };
+  if (!isMultiPaxos(result.trace.header) || slots.length === 0) return [whole];
+  const entries = slots.slice(0, MAX_SLOTS).map((slot): SelectorEntry => ({
     title: `slot ${slot}${violatingSlots.has(slot) ? ' (violation)' : ''}, ${traceTitle}`,
     result,
     slot,
     hasProblem,
   }));
+  const cause = findCause(result);
+  const isInSlot =
+    cause?.at === undefined || eventAt(result.slots!.get(slots[0]!)!, cause.line) !== undefined;
+  return isInSlot ? entries : [{ ...whole, title: `all slots, ${traceTitle}` }, ...entries];
 }
 
 /** The maximum number of slots of one trace that the page's drop-down selector offers. */
@@ -186,11 +205,7 @@ function prepareForDisplay(
   result: CheckResult,
   slot: number | undefined,
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'selectedIndex'> {
-  // A Multi-Paxos trace is displayed one slot at a time. Other traces are displayed whole, in the
-  // form that the checker analysed.
-  const trace = isMultiPaxos(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
-  if (trace === undefined)
-    return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };
+  const trace = slot === undefined ? result.trace : result.slots!.get(slot)!;
   const stepOfLine = (traceLine: number): number | null => {
     const eventIndex = trace.events.findIndex((tracedEvent) => tracedEvent.line === traceLine);
     return eventIndex < 0 ? null : eventIndex + 1;
@@ -205,12 +220,19 @@ function prepareForDisplay(
     slot === undefined
       ? result.first?.line
       : relevantFindings.find((finding) => stepOfLine(finding.line) !== null)?.line;
+  // A line outside a slot can violate a rule in it, which must not leave that slot looking correct.
+  const drawnFindings = relevantFindings.map((finding) =>
+    finding.slot !== undefined && eventAt(trace, finding.line) === undefined
+      ? { ...finding, line: trace.headerLine }
+      : finding,
+  );
   const { hasFastBallots, adoptsWholeLogs } = traceProfileOf(trace.header);
+  const hasManySlots = slot === undefined && isMultiPaxos(trace.header);
   return {
     result,
-    ...(hasFastBallots || adoptsWholeLogs
+    ...(hasFastBallots || adoptsWholeLogs || hasManySlots
       ? { playback: null, eventSteps: stepsOfEvents(result) }
-      : { playback: playbackOfTrace(relevantFindings, trace, findCause(result)?.line) }),
+      : { playback: playbackOfTrace(drawnFindings, trace, findCause(result)?.line) }),
     firstViolationStep: line === undefined ? null : stepOfLine(line),
     stepOfLine,
   };

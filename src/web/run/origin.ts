@@ -3,9 +3,10 @@
  * run, all nodes behave correctly.
  */
 
+import { chosenValues } from '../../../model/learner.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { createCorrectProtocol, type SearchBounds } from '../../../model/rules/correct-protocol.js';
-import type { Action, Cluster, Synod } from '../../../model/synod.js';
+import { type Action, type Cluster, type Synod, messageHistoryOf } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/types.js';
 import {
   type ContinuationStart,
@@ -32,6 +33,8 @@ export interface TraceOrigin {
    */
   readonly violatedRules?: readonly string[];
   readonly decided: readonly Value[];
+  /** Values that no client requested, so that none of them may be chosen. */
+  readonly unrequestedValues?: readonly Value[];
   readonly bounds: SearchBounds;
   readonly quorums: Quorums;
   /** The display names of the acceptors, the ballots (starting at ballot 1) and the values. */
@@ -152,12 +155,15 @@ export function impactRunOf(
   labelValue: ValueLabeler = createValueLabeler([]),
 ): { readonly origin: TraceOrigin; readonly actions: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
-  const { run, protocol, names, bounds } = consequence;
+  const { run, protocol, names, bounds, breaks } = consequence;
+  const start = messageHistoryOf(protocol, run.start);
+  const end = messageHistoryOf(protocol, run.transitions.at(-1)!.next);
   const origin: TraceOrigin = {
     title,
     start: run.start,
     violatedRules: [finding.rule],
-    decided: [],
+    decided: protocol.learner(start).filter((value) => !chosenValues(start).includes(value)),
+    unrequestedValues: breaks === 'validity' ? chosenValues(end) : [],
     bounds,
     quorums: protocol.quorums,
     displayNames: listDisplayNames(bounds, names, labelValue),

@@ -12,7 +12,7 @@ import {
   initialCluster,
   take,
 } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
+import type { Names, Value } from '../../../model/types.js';
 import { type ClusterConfig, namesOfConfig, protocolOf, withBallot } from './config.js';
 import { canLoseDisk, loseDisk } from './disk-loss.js';
 import { reasonOf } from './reasons.js';
@@ -53,6 +53,8 @@ export interface Execution {
   readonly names: Names;
   readonly start: Cluster;
   readonly steps: readonly ExecutedStep[];
+  /** Set if the run continues a trace that tells which values no client requested. */
+  readonly unrequestedValues?: readonly Value[] | undefined;
   /** The first invalid step with its index and the reason, or null if all steps are valid. */
   readonly invalidStep: {
     readonly stepIndex: number;
@@ -98,6 +100,7 @@ export function executeRun(run: Run): Execution {
     names: namesOfConfig(run.config),
     start,
     steps,
+    unrequestedValues: run.config.origin?.unrequestedValues,
     invalidStep,
   };
   executionCache.set(run, result);

@@ -1,5 +1,6 @@
 /** Evaluates every property along a run, recording the step and reason of its first violation. */
 
+import { chosenWasRequested } from '../../../model/properties/client-validity.js';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Execution, ExecutedStep } from './run.js';
@@ -22,9 +23,13 @@ const verdictCache = new WeakMap<Execution, readonly PropertyVerdict[]>();
  * properties. The results are cached.
  */
 export function propertyVerdicts(execution: Execution): readonly PropertyVerdict[] {
+  const { protocol, unrequestedValues = [] } = execution;
+  const validity = chosenWasRequested((value) => !unrequestedValues.includes(value));
   const verdicts =
     verdictCache.get(execution) ??
-    propertiesOf(execution.protocol).map((property) => evaluateProperty(execution, property));
+    [...propertiesOf(protocol), ...(unrequestedValues.length > 0 ? [validity] : [])].map(
+      (property) => evaluateProperty(execution, property),
+    );
   verdictCache.set(execution, verdicts);
   return verdicts;
 }

@@ -72,7 +72,14 @@ export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: Lesso
   return {
     run,
     playback: concealsChoices ? withoutChoices(seen) : seen,
-    participants: { playback: whole, config, requests, lastConcealedStep, concealsChoices },
+    participants: {
+      playback: whole,
+      config,
+      requests,
+      missedSlot: isLessonKind ? lesson?.missedSlot : undefined,
+      lastConcealedStep,
+      concealsChoices,
+    },
     hidesIdleLeaders: lessonRun !== null,
     concealedAcceptor: concealsPromise ? concealedCell?.acceptor : undefined,
     namedRequest: isAtQuestion ? namedRequestOf(lessonRun!) : undefined,

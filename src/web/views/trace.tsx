@@ -65,7 +65,7 @@ export function TracePage({
   children,
 }: TracePageProps) {
   const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
-  const [isReportOpen, setReportOpen] = useState(playback === null && eventsView === undefined);
+  const [isReportOpen, setReportOpen] = useState(false);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const goToLine = (line: number): void => {
     const lineStep = stepOfLine(line);
@@ -129,7 +129,7 @@ export function TracePage({
         </div>
       </section>
       {playback === null ? (
-        (eventsView ?? <div class="scene" />)
+        eventsView
       ) : (
         <TraceSteps
           trace={trace}
