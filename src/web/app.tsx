@@ -9,29 +9,39 @@
  * and `playground` (the Lab drawer).
  */
 
-import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useReducer, useRef, useState } from 'preact/hooks';
 import { useAutoplay } from './autoplay.js';
 import {
+  keepInHistory,
+  savedEntry,
   toggleBlankScreen,
-  useUrlSync,
+  useHistorySync,
+  useListener,
   useFileDrop,
   useKeyCommands,
   usePresenting,
 } from './browser.js';
 import { ModelPage } from './models/model-page.js';
-import { playbackOfModelRun } from './models/model-playback.js';
 import { RunSteps } from './models/run-steps.js';
-import { isScheduleFile, loadSchedules } from './models/schedule-files.js';
-import { isExploreJson, loadModelRuns } from './playback/model-file.js';
-import { type LogFile, loadLogs } from './playback/trace-file.js';
+import {
+  EMBEDDED_ID,
+  commandByFileId,
+  commandToShow,
+  findFiles,
+  rememberCommand,
+  storeFiles,
+} from './opened-files.js';
+import type { LogFile } from './playback/trace-file.js';
 import { LabDrawer } from './playground/lab-drawer.js';
 import { OpenLogsView } from './playground/open-logs.js';
 import type { StepControls } from './views/controls.js';
-import { holdsOwnRun, lessonFlowOf, openLesson, openLink, stateFromHash } from './views/flow.js';
+import { lessonFlowOf, openLesson, openLink, stateFromHash } from './views/flow.js';
 import { Header } from './views/header.js';
+import { type HistoryEntry, entryOfFileLink, stateFromEntry } from './views/history-entry.js';
 import type { KeyCommand } from './views/keys.js';
 import {
   type PageCommand,
+  type PageState,
   INITIAL_PAGE_STATE,
   REPLACING_COMMANDS,
   reducePageState,
@@ -40,32 +50,36 @@ import { RunPage } from './views/run-page.js';
 import { TracePage } from './views/trace.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
-/** The log files that `paxcheck web` embedded in the page. */
-export type EmbeddedLogs = readonly LogFile[];
+/** Returns the entry to restore, or null if the address alone says what to show. */
+function currentEntry(): HistoryEntry | null {
+  const showsEmbedded =
+    document.getElementById(EMBEDDED_ID) !== null && stateFromHash(location.hash) === null;
+  return (
+    savedEntry() ??
+    entryOfFileLink(location.hash) ??
+    (showsEmbedded ? entryOfFileLink(`#file=${EMBEDDED_ID}`) : null)
+  );
+}
 
-const initialState = (embeddedLogs: EmbeddedLogs | null) =>
-  embeddedLogs === null
-    ? (stateFromHash(location.hash) ?? reducePageState(INITIAL_PAGE_STATE, openLesson(1)))
-    : INITIAL_PAGE_STATE;
+function initialState(entry: HistoryEntry | null): PageState {
+  if (entry !== null) return entry.file === null ? stateFromEntry(entry) : INITIAL_PAGE_STATE;
+  return stateFromHash(location.hash) ?? reducePageState(INITIAL_PAGE_STATE, openLesson(1));
+}
 
-export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | null }) {
-  const [state, apply] = useReducer(reducePageState, embeddedLogs, initialState);
+export function App() {
+  const [firstEntry] = useState(currentEntry);
+  const [state, apply] = useReducer(reducePageState, firstEntry, initialState);
   const [isPresenting, setPresenting] = usePresenting();
-  const [isLabOpen, setLabOpen] = useState(false);
+  const [isLabOpen, setLabOpen] = useState(firstEntry?.isLabOpen ?? false);
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = lessonFlowOf(state);
-  const keepInHistory = useUrlSync(state, flow, isPresenting, (hash, keptState) => {
-    setPresenting(hasUrlFlag('present', hash));
-    const command = keptState ? ({ kind: 'restore', state: keptState } as const) : openLink(hash);
-    if (command !== null) applyAndPlay(command);
-  });
   const {
     dispatch: applyAndPlay,
     pause,
     ...autoplay
   } = useAutoplay(state, flow, isPresenting, apply);
   const dispatch = (command: PageCommand): void => {
-    if (REPLACING_COMMANDS.includes(command.kind) && holdsOwnRun(state, flow)) keepInHistory();
+    if (REPLACING_COMMANDS.includes(command.kind)) keepInHistory();
     applyAndPlay(command);
   };
   // One key or a remote control steps through everything, but a held key stops at a question or an answer.
@@ -74,10 +88,27 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
     pause();
     dispatch(flow.next.command);
   };
-  const { loadingLabel, readFiles } = useLogLoader(embeddedLogs, (command) => {
+  const { loadingLabel, readFiles, reopen } = useFileLoader(firstEntry, (command) => {
     dispatch(command);
     setLabOpen(false);
   });
+  const restore = (entry: HistoryEntry): void =>
+    reopen(entry.file?.id, (opened) =>
+      applyAndPlay({ kind: 'restore', state: stateFromEntry(entry, opened) }),
+    );
+  useLayoutEffect(() => {
+    if (firstEntry?.file) restore(firstEntry);
+  }, []);
+  // This event also follows a change of the hash by the user or by an embedding page.
+  useListener('popstate', () => {
+    const entry = currentEntry();
+    const command = entry === null ? openLink(location.hash) : null;
+    setPresenting(hasUrlFlag('present'));
+    setLabOpen(entry?.isLabOpen ?? isLabOpen);
+    if (entry !== null) restore(entry);
+    else if (command !== null) reopen(undefined, () => applyAndPlay(command));
+  });
+  useHistorySync(loadingLabel === null ? state : null, isLabOpen, isPresenting);
   const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
     if (typeof command === 'object') digitKeyHandler.current(command.digit);
     else if (command === 'forward') advance(isKeyRepeat);
@@ -183,46 +214,39 @@ const MAX_UPLOAD_BYTES = 256 * 2 ** 20;
 const describeFiles = (files: readonly { readonly name: string }[]): string =>
   files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
 
-/** Returns the command that shows the files, which are traces, schedules or saved runs of a model. */
-async function commandToShow(files: EmbeddedLogs): Promise<PageCommand> {
-  if (files.some(({ bytes }) => isExploreJson(bytes))) {
-    const result = loadModelRuns(files);
-    return result.kind === 'model'
-      ? {
-          kind: 'loadModel',
-          model: { runs: result.model.runs.map(playbackOfModelRun), selectedIndex: 0 },
-        }
-      : { kind: 'warn', notice: `${result.message} ${result.hint}` };
-  }
-  if (files.some(isScheduleFile)) {
-    const runs = await loadSchedules(files);
-    return typeof runs === 'string'
-      ? { kind: 'warn', notice: runs }
-      : { kind: 'loadModel', model: { runs, selectedIndex: 0 } };
-  }
-  const result = await loadLogs(files);
-  return result.kind === 'loaded'
-    ? { kind: 'load', trace: result.trace }
-    : { kind: 'warn', notice: result.message };
-}
-
 /**
  * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
  * painted first.
  */
-function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: PageCommand) => void) {
-  const [loadingLabel, setLoadingLabel] = useState<string | null>(
-    embeddedLogs && describeFiles(embeddedLogs),
-  );
-  const load = async (files: () => Promise<EmbeddedLogs>): Promise<void> => {
+function useFileLoader(firstEntry: HistoryEntry | null, onLoaded: (command: PageCommand) => void) {
+  const [loadingLabel, setLoadingLabel] = useState(firstEntry?.file ? 'your files' : null);
+  const awaitedId = useRef<string | undefined>(undefined);
+  const load = async (
+    fileId: string,
+    label: string,
+    read: () => Promise<readonly LogFile[]>,
+    show: (command: PageCommand) => void,
+  ): Promise<void> => {
+    awaitedId.current = fileId;
+    setLoadingLabel(label);
     await afterNextPaint();
-    const command = await commandToShow(await files());
+    const command = await commandToShow(await read(), fileId);
+    rememberCommand(fileId, command);
+    if (awaitedId.current !== fileId) return;
     setLoadingLabel(null);
-    onLoaded(command);
+    show(command);
   };
-  useEffect(() => {
-    if (embeddedLogs !== null) void load(() => Promise.resolve(embeddedLogs));
-  }, []);
+  /** Abandons any loading, and passes on the command that shows the files, if they can be found. */
+  const reopen = (fileId: string | undefined, show: (opened?: PageCommand) => void): void => {
+    const files = fileId === undefined || commandByFileId.has(fileId) ? null : findFiles(fileId);
+    if (files !== null) {
+      void load(fileId!, describeFiles(files), () => Promise.resolve(files), show);
+      return;
+    }
+    awaitedId.current = undefined;
+    setLoadingLabel(null);
+    show(commandByFileId.get(fileId!));
+  };
   const readFiles = (files: readonly File[]): void => {
     const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
     if (files.length === 0) return;
@@ -235,17 +259,20 @@ function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: Pag
       });
       return;
     }
-    setLoadingLabel(describeFiles(files));
-    void load(() =>
-      Promise.all(
+    const fileId = Date.now().toString(36);
+    const read = async (): Promise<LogFile[]> => {
+      const logFiles = await Promise.all(
         files.map(async (file) => ({
           name: file.name,
           bytes: new Uint8Array(await file.arrayBuffer()),
         })),
-      ),
-    );
+      );
+      storeFiles(fileId, logFiles);
+      return logFiles;
+    };
+    void load(fileId, describeFiles(files), read, onLoaded);
   };
-  return { loadingLabel, readFiles };
+  return { loadingLabel, readFiles, reopen };
 }
 
 const afterNextPaint = (): Promise<void> =>

@@ -1,51 +1,52 @@
 /**
- * Hooks that connect the page to the browser: the URL hash, the keyboard, dropped files and
+ * Hooks that connect the page to the browser: the address and history, the keyboard, dropped files and
  * presentation mode.
  */
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { type LessonFlow, hashOfState } from './views/flow.js';
+import { type HistoryEntry, addressOf, entryOf } from './views/history-entry.js';
 import { commandForKey, type KeyCommand } from './views/keys.js';
 import type { PageState } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
-/** The states to which Back returns, by the id in their history entry. A link lacks the branches. */
-const keptStates = new Map<unknown, PageState>();
+/** Returns what the page saved in the current history entry, or null if a link opened it. */
+export const savedEntry = (): HistoryEntry | null =>
+  (history.state as Partial<HistoryEntry> | null)?.state ? (history.state as HistoryEntry) : null;
 
-/**
- * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an
- * embedding page changes the hash. Returns a function that makes the current state the target of Back.
- */
-export function useUrlSync(
-  state: PageState,
-  flow: LessonFlow,
+/** Safari throws if the history changes too often. The page works without it. */
+function writeHistory(method: 'pushState' | 'replaceState', entry: unknown, url?: string): void {
+  try {
+    history[method](entry, '', url);
+  } catch (error) {
+    if ((error as Error).name !== 'SecurityError') throw error;
+  }
+}
+
+/** Makes the current screen the target of Back. */
+export const keepInHistory = (): void => writeHistory('pushState', history.state);
+
+/** Writes the state to the address and the history entry. Pass null while a file is being read. */
+export function useHistorySync(
+  state: PageState | null,
+  isLabOpen: boolean,
   isPresenting: boolean,
-  onNavigate: (hash: string, keptState?: PageState) => void,
-): () => void {
-  const stateLink = hashOfState(state, flow);
-  const link = stateLink === null ? null : `${stateLink}${isPresenting ? '&present' : ''}`;
-  useEffect(() => {
-    if (link !== null && location.hash.slice(1) !== link)
-      history.replaceState(null, '', `#${link}`);
-  }, [link]);
-  useListener('popstate', ({ state: id }) => {
-    if (keptStates.has(id)) onNavigate(location.hash, keptStates.get(id));
-  });
-  // Read the event's URL, because the page may already have overwritten `location.hash`.
-  useListener('hashchange', ({ newURL }) => {
-    if (!keptStates.has(history.state)) onNavigate(new URL(newURL).hash);
-  });
-  return () => {
-    // History entries outlive a reload, so an id names the page load too.
-    const id = `${performance.timeOrigin} ${keptStates.size}`;
-    keptStates.set(id, state);
-    history.replaceState(id, '', link === null ? location.href : `#${link}`);
-    history.pushState(null, '');
-  };
+): void {
+  useLayoutEffect(() => {
+    if (state === null) return undefined;
+    const address = `#${addressOf(state)}${isPresenting ? '&present' : ''}`;
+    // If a view cannot draw this state, the page is unmounted first, and the entry keeps the last one.
+    let isShown = true;
+    queueMicrotask(() => {
+      if (isShown) writeHistory('replaceState', { ...entryOf(state), isLabOpen }, address);
+    });
+    return () => {
+      isShown = false;
+    };
+  }, [state, isLabOpen, isPresenting]);
 }
 
 /** Registers one window listener that always calls the handler of the latest render. */
-function useListener<K extends keyof WindowEventMap>(
+export function useListener<K extends keyof WindowEventMap>(
   kind: K,
   handler: (event: WindowEventMap[K]) => void,
 ): void {

@@ -1,5 +1,5 @@
 /**
- * The parts of `location` needed to build share links. The hash holds the whole page state, so
+ * The parts of `location` needed to build share links. The hash holds the run and its step, so
  * links work wherever the page is hosted.
  */
 
@@ -37,10 +37,10 @@ const fragmentOf = ({ hash }: PageLocation): string => hash.replace(/&present|&p
 export const shareLink = (pageLocation: PageLocation): string =>
   `${publicUrl(pageLocation)}${fragmentOf(pageLocation)}`;
 
-/** Returns an `<iframe>` snippet that embeds the current step in presentation mode. */
+/** Returns an `<iframe>` that presents the current step, with no notice about other branches. */
 export const iframeSnippet = (pageLocation: PageLocation): string =>
   '<iframe src="' +
-  `${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`
+  `${embeddableUrl(pageLocation)}${fragmentOf(pageLocation).replace('#branched&', '#')}&present`
     .replaceAll('&', '&amp;')
     .replaceAll('"', '&quot;') +
   '" title="Paxos, step by step" width="800" height="450" style="border: 0" ' +

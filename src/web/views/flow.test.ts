@@ -21,12 +21,12 @@ describe.each(ANSWER_KEY)('lesson %i, question %i', (lesson, run, label, review,
   const pick = (answer: AnswerOption): PageState =>
     reducePageState(INITIAL_PAGE_STATE, openAnswer(lesson, lessonRun, answer));
 
-  it('judges and explains every answer, until the question is skipped instead', () => {
+  it('judges and explains every answer, also after a step back and a step forward', () => {
     for (const answer of answerOptions) {
       expect(answer.isCorrect).toBe(answer === correctAnswer);
       expect(answer.explanation).toMatch(/\w\.$/);
       expect(lessonFlowOf(pick(answer)).triedAnswer).toBe(answer);
-      expect(lessonFlowOf(advance(goTo(pick(answer), questionStep))).triedAnswer).toBeNull();
+      expect(advance(goTo(pick(answer), questionStep))).toEqual(pick(answer));
     }
   });
 

@@ -140,10 +140,7 @@ function nextActionOf(
   if (cursor < stepCountOf(state))
     return {
       label: isAtQuestion ? 'See what happens' : 'Step',
-      command:
-        isAtQuestion && triedAnswer !== null
-          ? openLesson(lesson!, lessonRun!, cursor + 1)
-          : { kind: 'move', by: 1 },
+      command: { kind: 'move', by: 1 },
       isPausePoint: isAtQuestion,
     };
   if (lesson === null) return isPlayground(state) ? automaticStepOf(currentRun(state)) : null;
@@ -255,8 +252,26 @@ export const openRun = (run: Run = { config: DEFAULT_CONFIG, actions: [] }): Pag
   notice: null,
 });
 
+/** Lists the answers to all questions of a lesson. Links and history entries hold a position in it. */
+export const answersOf = (lesson: number | null): readonly AnswerOption[] =>
+  LESSONS[(lesson ?? 0) - 1]?.runs.flatMap(({ answerOptions }) => answerOptions) ?? [];
+
 /** Returns the page state that a URL hash encodes, or null if it encodes none. */
 export function stateFromHash(hash: string): PageState | null {
+  const state = runStateFromHash(hash);
+  if (state === null) return null;
+  const fields = new URLSearchParams(hash.replace(/^#/, ''));
+  return {
+    ...state,
+    pickedAnswer: answersOf(state.lesson)[Number(fields.get('answer')) - 1] ?? null,
+    answerCell: fields.has('summary') ? (lessonFlowOf(state).lessonRun?.answerCell ?? null) : null,
+    notice:
+      state.notice ??
+      (fields.has('branched') ? 'This link holds one branch of a run, without the others.' : null),
+  };
+}
+
+function runStateFromHash(hash: string): PageState | null {
   const parsedLink = readLink(hash);
   if (parsedLink !== null)
     return stateFromLink({
@@ -284,27 +299,40 @@ export function stateFromHash(hash: string): PageState | null {
 export function openLink(link: string): PageCommand | null {
   const state = stateFromHash(link);
   if (state === null) return null;
-  const { cursor, lesson, notice } = state;
-  return { kind: 'open', run: currentRun(state), cursor, lesson, notice, link };
+  const { cursor, lesson, notice, answerCell, pickedAnswer } = state;
+  return {
+    kind: 'open',
+    run: currentRun(state),
+    cursor,
+    lesson,
+    notice,
+    link,
+    ...(answerCell && { answerCell }),
+    ...(pickedAnswer && { pickedAnswer }),
+  };
 }
 
-/** True if the page holds steps that no lesson can bring back. */
-export const holdsOwnRun = (state: PageState, { lessonRun }: LessonFlow): boolean =>
-  lessonRun === null && state.branches.some(({ actions }) => actions.length > 0);
-
 /**
- * Returns the URL hash that encodes the current run and step. Returns null if the page shows a
- * trace, a user's model, or a run that continues from a trace.
+ * Returns the URL hash that encodes the current run, step and answer. Returns null if the page
+ * shows a trace, a user's model, or a run that continues from a trace.
  */
 export function hashOfState(state: PageState, { lessonRun }: LessonFlow): string | null {
-  const { cursor, lesson, trace } = state;
+  const { cursor, lesson, trace, answerCell, pickedAnswer } = state;
   const run = currentRun(state);
   if (trace !== null || state.model !== null || run.config.origin !== undefined) return null;
   const isUnmodifiedLesson =
     lesson !== null &&
     lessonRun === LESSONS[lesson - 1]!.runs[0] &&
     JSON.stringify(run) === JSON.stringify(runOfLesson(lessonRun));
-  return isUnmodifiedLesson
-    ? `lesson=${lesson}${cursor === 0 ? '' : `&at=${cursor}`}`
-    : writeLink(run, cursor, lesson ?? undefined);
+  return [
+    lesson === null && state.branches.length > 1 && 'branched',
+    isUnmodifiedLesson
+      ? `lesson=${lesson}${cursor === 0 ? '' : `&at=${cursor}`}`
+      : writeLink(run, cursor, lesson ?? undefined),
+    answerCell === null
+      ? pickedAnswer && `answer=${answersOf(lesson).indexOf(pickedAnswer) + 1}`
+      : 'summary',
+  ]
+    .filter(Boolean)
+    .join('&');
 }

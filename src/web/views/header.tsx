@@ -3,14 +3,13 @@
  * presentation mode and for the panel of advanced tools (the Lab drawer).
  */
 
-import { useRef } from 'preact/hooks';
 import { LESSONS } from '../lessons/lessons.js';
 import { openLesson } from './flow.js';
 import {
   type PageCommand,
   type PageState,
   INITIAL_PAGE_STATE,
-  currentRun,
+  isOwnPlayground,
   isPlayground,
 } from './page-state.js';
 
@@ -24,10 +23,6 @@ interface HeaderProps {
 
 export function Header({ state, dispatch, startPresenting, isLabOpen, setLabOpen }: HeaderProps) {
   const { lesson, trace, model } = state;
-  // The Playground opens as the user left it. The continuation of a trace is not part of it.
-  const playground = useRef(INITIAL_PAGE_STATE);
-  if (isPlayground(state) && currentRun(state).config.origin === undefined)
-    playground.current = state;
   return (
     <header>
       <strong class="brand wide">Paxos, step by step</strong>
@@ -37,7 +32,8 @@ export function Header({ state, dispatch, startPresenting, isLabOpen, setLabOpen
         fileTitle={`Your ${model?.runs[0]?.source ?? 'trace'}`}
         onSelectLesson={(lessonNumber) => dispatch(openLesson(lessonNumber))}
         onSelectCustomRun={() =>
-          playground.current !== state && dispatch({ kind: 'restore', state: playground.current })
+          !isOwnPlayground(state) &&
+          dispatch({ kind: 'restore', state: state.playground ?? INITIAL_PAGE_STATE })
         }
       />
       <div class="head-buttons">

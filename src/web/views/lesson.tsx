@@ -6,13 +6,11 @@ import {
   type LessonFlow,
   LAST_LESSON_TEXT,
   actionsAfterAnswer,
-  hashOfState,
   isFaultyConfig,
   openLesson,
   openAnswer,
 } from './flow.js';
 import { type PageCommand, type PageState, currentRun } from './page-state.js';
-import { hasUrlFlag } from './url-flag.js';
 
 interface LessonProps {
   readonly state: PageState;
@@ -73,7 +71,6 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
           <CounterexampleLink
             lessonNumber={proofLink.brokenInLesson}
             invariant={proofLink.invariant}
-            questionHash={hashOfState({ ...state, cursor: lessonRun!.questionStep }, flow)!}
             dispatch={dispatch}
           />
         </p>
@@ -124,22 +121,17 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
   );
 }
 
-/** Opens the lesson in which an invariant fails. The browser's Back button returns to the question. */
+/** Opens the lesson in which an invariant fails. The browser's Back button returns to the answer. */
 function CounterexampleLink({
   lessonNumber,
   invariant,
-  questionHash,
   dispatch,
 }: Pick<LessonProps, 'lessonNumber' | 'dispatch'> & {
   readonly invariant: string;
-  readonly questionHash: string;
 }) {
   const open = (event: MouseEvent): void => {
     // Following the link itself would end presentation mode.
     event.preventDefault();
-    // A link does not hold the answer, so a later step would show neither it nor the options.
-    history.replaceState(null, '', `#${questionHash}${hasUrlFlag('present') ? '&present' : ''}`);
-    history.pushState(null, '');
     focusMainButton();
     dispatch(openLesson(lessonNumber));
   };

@@ -61,6 +61,10 @@ export interface PageState {
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
   /** The runs of the user's model or cluster, or null. The page shows them instead of a Paxos run. */
   readonly model: GeneralRuns | null;
+  /** Names the files that were opened last, so that a history entry can refer to them. */
+  readonly fileId: string | null;
+  /** The Playground as the user left it, while the page shows something else. */
+  readonly playground: PageState | null;
   /** A message for the user, such as a problem with a link or file. */
   readonly notice: string | null;
 }
@@ -83,8 +87,8 @@ export type PageCommand =
       /** The URL hash, if the run comes from one. */
       readonly link?: string;
     }
-  | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
-  | { readonly kind: 'loadModel'; readonly model: GeneralRuns }
+  | { readonly kind: 'load'; readonly trace: LoadedTrace | null; readonly fileId?: string }
+  | { readonly kind: 'loadModel'; readonly model: GeneralRuns; readonly fileId?: string }
   /**
    * Starts a model run from a state of the loaded trace. `actions` optionally supplies the run's
    * steps.
@@ -110,6 +114,8 @@ export const INITIAL_PAGE_STATE: PageState = {
   trace: null,
   sourceTrace: null,
   model: null,
+  fileId: null,
+  playground: null,
   notice: null,
 };
 
@@ -118,6 +124,10 @@ export const currentRun = ({ branches, branch }: PageState): Run => branches[bra
 /** True if the page shows a run of the model outside any lesson. */
 export const isPlayground = ({ lesson, trace, model }: PageState): boolean =>
   lesson === null && trace === null && model === null;
+
+/** True in the Playground, unless its run continues from a trace. */
+export const isOwnPlayground = (state: PageState): boolean =>
+  isPlayground(state) && currentRun(state).config.origin === undefined;
 
 export const stateFromLink = ({
   run,
@@ -136,21 +146,31 @@ export const stateFromLink = ({
 
 export function reducePageState(state: PageState, command: PageCommand): PageState {
   const nextState = applyCommand(state, command);
+  if (nextState === state) return state;
+  const leftPlayground =
+    isOwnPlayground(state) && state !== INITIAL_PAGE_STATE ? state : state.playground;
+  const playground = isOwnPlayground(nextState) ? null : (leftPlayground ?? nextState.playground);
+  if (command.kind === 'restore') return { ...nextState, playground };
   const isSameRun =
     nextState.lesson === state.lesson &&
     nextState.branch === state.branch &&
     command.kind !== 'open';
-  const furthestStep = Math.max(nextState.cursor, isSameRun ? state.furthestStep : 0);
-  return nextState.furthestStep === furthestStep ? nextState : { ...nextState, furthestStep };
+  return {
+    ...nextState,
+    furthestStep: Math.max(nextState.cursor, isSameRun ? state.furthestStep : 0),
+    fileId: ('fileId' in command ? command.fileId : undefined) ?? state.fileId,
+    playground,
+  };
 }
 
-/** Lists the commands after which the current run or its branches may be gone. */
+/** Lists the commands that replace the screen. Each adds a history entry, so Back undoes it. */
 export const REPLACING_COMMANDS: readonly PageCommand['kind'][] = [
   'open',
   'configure',
   'clear',
   'load',
   'loadModel',
+  'goOn',
   'goBack',
   'restore',
 ];
@@ -173,12 +193,13 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
       return openRun(state, command);
     case 'load':
       return {
-        ...state,
+        ...(state.sourceTrace === null ? state : INITIAL_PAGE_STATE),
         trace: command.trace,
         model: null,
         cursor: command.trace === null ? 0 : (command.trace.firstViolationStep ?? 0),
         lesson: null,
         answerCell: null,
+        pickedAnswer: null,
         notice: null,
       };
     case 'loadModel':
@@ -243,25 +264,24 @@ function nextViolation(state: PageState): number | null {
 
 /**
  * Opens a run. If the run has the same cluster configuration as the current run, the existing
- * alternative runs are kept as branches.
+ * alternative runs are kept as branches, unless the run comes from a link.
  */
-function openRun(
-  state: PageState,
-  { run, cursor, lesson, notice, answerCell, pickedAnswer }: Extract<PageCommand, { kind: 'open' }>,
-): PageState {
+function openRun(state: PageState, command: Extract<PageCommand, { kind: 'open' }>): PageState {
+  const { run, cursor, lesson, notice, answerCell, pickedAnswer, link } = command;
   const isSameConfig = JSON.stringify(currentRun(state).config) === JSON.stringify(run.config);
-  const retainedBranches = isSameConfig
-    ? state.branches
-        .filter(
-          ({ actions }) =>
-            actions.length > 0 &&
-            !(
-              actions.length === run.actions.length &&
-              commonPrefixLength(run, { ...run, actions }) === actions.length
-            ),
-        )
-        .slice(1 - MAX_BRANCHES)
-    : [];
+  const retainedBranches =
+    isSameConfig && link === undefined
+      ? state.branches
+          .filter(
+            ({ actions }) =>
+              actions.length > 0 &&
+              !(
+                actions.length === run.actions.length &&
+                commonPrefixLength(run, { ...run, actions }) === actions.length
+              ),
+          )
+          .slice(1 - MAX_BRANCHES)
+      : [];
   // Reuse the existing configuration object, because the protocol cache is keyed by that object's
   // identity.
   const config = isSameConfig ? currentRun(state).config : run.config;
