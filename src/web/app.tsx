@@ -38,7 +38,7 @@ import type { StepControls } from './views/controls.js';
 import { lessonFlowOf, openLesson, openLink, stateFromHash } from './views/flow.js';
 import { Header } from './views/header.js';
 import { type HistoryEntry, entryOfFileLink, stateFromEntry } from './views/history-entry.js';
-import type { KeyCommand } from './views/keys.js';
+import { type KeyCommand, commandWhilePresenting } from './views/keys.js';
 import {
   type PageCommand,
   type PageState,
@@ -118,6 +118,8 @@ export function App() {
     else if (command === 'help') showHelp(setLabOpen);
     else if (command === 'blank') toggleBlankScreen();
     else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
+    else if (isPresenting)
+      dispatch(commandWhilePresenting(COMMAND_BY_KEY[command], state, flow, isKeyRepeat));
     else dispatch(COMMAND_BY_KEY[command]);
   };
   useKeyCommands(onKey);

@@ -79,7 +79,8 @@ export function useKeyCommands(handler: (command: KeyCommand, isKeyRepeat: boole
     );
     if (command === null) return;
     event.preventDefault();
-    handler(command, event.repeat);
+    // On a blank screen, any shortcut only brings the picture back.
+    handler(document.documentElement.classList.contains('blank') ? 'blank' : command, event.repeat);
   });
 }
 

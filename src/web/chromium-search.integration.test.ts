@@ -3,7 +3,17 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { PAGE_PATH, connectBrowser, openPage, openTrace } from './testing/chromium.nodejs.js';
+import { CHALLENGE_MUTANT_IDS } from './lessons/challenge.js';
+import { runOfLesson } from './lessons/lesson.js';
+import { LESSONS } from './lessons/lessons.js';
+import { writeLink } from './run/link.js';
+import {
+  PAGE_PATH,
+  connectBrowser,
+  openPage,
+  openTrace,
+  pageUrl,
+} from './testing/chromium.nodejs.js';
 
 const EMPTY = 'cluster=3,2,3,2';
 
@@ -13,6 +23,15 @@ const waitForText = (page: Page, selector: string, text: string | RegExp): Promi
   page.locator(selector).filter({ hasText: text }).waitFor();
 const bugList = (page: Page, id: string): Locator =>
   page.locator(`.mutant select:has([value=${id}])`);
+
+/** True if nothing covers the element's first or last line. */
+const isInView = (locator: Locator): Promise<boolean> =>
+  locator.evaluate((element) => {
+    const { x, top, bottom } = element.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) =>
+      element.contains(document.elementFromPoint(x + 9, y)),
+    );
+  });
 
 describe.skipIf(PAGE_PATH === undefined)('search and keys in Chromium (npm run test:page)', () => {
   let browser: Browser;
@@ -65,6 +84,66 @@ describe.skipIf(PAGE_PATH === undefined)('search and keys in Chromium (npm run t
     await page.locator('.drawer').waitFor({ state: 'detached' });
     await page.keyboard.press('End');
     await waitForText(page, '.checks .latest', 'broke in step 13');
+  });
+
+  it.each(CHALLENGE_MUTANT_IDS)('sets the task of challenge %s after the first', async (id) => {
+    const page = await open('cluster=3,2,2,2&mutants=P12');
+    await page.getByLabel('Bug to add').selectOption(id);
+    await page.waitForURL(new RegExp(`mutants=${id}(&|$)`));
+    await waitForText(page, '.own', /This cluster has a bug.*The shortest run has \d+ steps/);
+  });
+
+  it('shows the verdict on every right answer at 390 x 720', async () => {
+    const page = await open('lesson=1', { viewport: { width: 390, height: 720 } });
+    const hiddenVerdicts: string[] = [];
+    for (const [index, lesson] of LESSONS.entries())
+      for (const run of lesson.runs) {
+        await page.goto(pageUrl(writeLink(runOfLesson(run), run.questionStep, index + 1)));
+        await waitForText(
+          page,
+          '.task:not(:has(.feedback)) .question',
+          run.question ?? lesson.question,
+        );
+        await page.keyboard.press(
+          `${run.answerOptions.findIndex(({ isCorrect }) => isCorrect) + 1}`,
+        );
+        if (!(await isInView(page.locator('.feedback'))))
+          hiddenVerdicts.push(`${index + 1} ${run.label}`);
+      }
+    expect(hiddenVerdicts).toEqual([]);
+  });
+
+  it('presents on p after a lesson is chosen in the list', async () => {
+    const page = await open('lesson=1');
+    const list = page.getByLabel('Lesson', { exact: true });
+    await list.focus();
+    await list.selectOption('3');
+    await page.keyboard.press('p');
+    await page.waitForURL(/lesson=3.*&present/);
+  });
+
+  it('restores a blank screen on Page Down, without a step', async () => {
+    const page = await open('lesson=1&at=1&present');
+    await page.locator('html.present').waitFor();
+    await page.keyboard.press('b');
+    await page.locator('.count').waitFor({ state: 'hidden' });
+    await page.keyboard.press('PageDown');
+    await waitForText(page, '.count', /^1\//);
+  });
+
+  it.each(['n', 'End'])('stops at the question on %s while presenting', async (key) => {
+    const page = await open('lesson=5&present');
+    await page.keyboard.press(key);
+    await page.locator('.answers').waitFor();
+    await waitForText(page, '.count', new RegExp(`^${LESSONS[4]!.runs[0].questionStep}/`));
+  });
+
+  it('returns to the previous lesson on Page Up while presenting', async () => {
+    const page = await open('lesson=2&present');
+    await page.keyboard.press('PageUp');
+    await waitForText(page, '.answered h1', LESSONS[0]!.title);
+    await page.keyboard.press('PageDown');
+    await waitForText(page, 'h1', LESSONS[1]!.title);
   });
 
   it('counts one leader in the singular', async () => {

@@ -77,6 +77,8 @@ overflow: auto; padding: .5rem 4px 4px 1.3rem; border-left: 1px solid var(--line
   .play .controls { order: 2; }
   .task h1 { font-size: 1.2em; }
   .task .words, .feedback { margin: .3em 0; }
+  /* The margin is the room of the controls and of a pinned failure. */
+  .feedback { scroll-margin-bottom: 9rem; }
   .checks li { padding: .1em .3em; }
   /* The latest failure stays above the controls until the list scrolls into view. */
   .side .checks, .side .checks ul { display: contents; }

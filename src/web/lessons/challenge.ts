@@ -25,6 +25,17 @@ export function runOfChallenge(id: string): Run {
   return { config: { ...DEFAULT_CONFIG, ballots, values, mutants: [id] }, actions: [] };
 }
 
+/** Returns the configuration with only this bug, and with enough ballots and values to expose it. */
+export function withChallenge(config: ClusterConfig, id: string): ClusterConfig {
+  const { ballots, values } = knownCounterexample(id)!;
+  return {
+    ...config,
+    ballots: Math.max(config.ballots, ballots),
+    values: Math.max(config.values, values),
+    mutants: [id],
+  };
+}
+
 /**
  * Returns the length of the shortest agreement counterexample for a configuration, or null if none
  * is recorded.

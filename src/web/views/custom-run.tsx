@@ -12,6 +12,7 @@ import {
   runOfChallenge,
   shortestCounterexampleLength,
   stepsToDisagreement,
+  withChallenge,
 } from '../lessons/challenge.js';
 import { violationsUpTo } from '../playback/playback.js';
 import { playbackOfRun } from '../playback/run-playback.js';
@@ -61,7 +62,10 @@ export function CustomRunPanel({
                 onChange={({ currentTarget: { value } }) =>
                   dispatch({
                     kind: 'configure',
-                    config: { ...run.config, mutants: value === '' ? [] : [value] },
+                    config:
+                      value === ''
+                        ? { ...run.config, mutants: [] }
+                        : withChallenge(run.config, value),
                   })
                 }
               >

@@ -75,11 +75,12 @@ const LessonPicker = ({
       <select
         aria-label="Lesson"
         value={lessonNumber ?? (isCustomRun ? '' : 'trace')}
-        onChange={({ currentTarget }) =>
-          currentTarget.value === ''
-            ? onSelectCustomRun()
-            : onSelectLesson(Number(currentTarget.value))
-        }
+        onChange={({ currentTarget }) => {
+          // A focused list would take a shortcut as the first letter of an entry.
+          currentTarget.blur();
+          if (currentTarget.value === '') onSelectCustomRun();
+          else onSelectLesson(Number(currentTarget.value));
+        }}
       >
         {LESSONS.map(({ title }, index) => (
           <option key={title} value={index + 1}>

@@ -1,5 +1,10 @@
-/** The fields of a keyboard event that select a shortcut. */
+/** The keyboard shortcuts. */
 
+import { LESSONS } from '../lessons/lessons.js';
+import { type LessonFlow, openLesson } from './flow.js';
+import { type PageCommand, type PageState, reducePageState } from './page-state.js';
+
+/** The fields of a keyboard event that select a shortcut. */
 export interface KeyPress {
   readonly key: string;
   readonly ctrlKey: boolean;
@@ -91,4 +96,32 @@ export function commandForKey(
   if (key === ' ' && focusedTag.toUpperCase() !== 'BODY' && !isFocusClicked) return null;
   if (/^[1-9]$/.test(key)) return { digit: Number(key) };
   return KEY_BINDINGS.find((binding) => binding.key === key)?.command ?? null;
+}
+
+/**
+ * Adapts a key's command to a presentation. A jump stops at an unanswered question, and a step back
+ * from the start of a run returns to the summary of the previous question.
+ */
+export function commandWhilePresenting(
+  command: PageCommand,
+  state: PageState,
+  { lessonRun, hidesSpoilers, triedAnswer }: LessonFlow,
+  isKeyRepeat: boolean,
+): PageCommand {
+  if (lessonRun === null) return command;
+  const { cursor } = state;
+  if (command.kind === 'move' && cursor === 0 && !isKeyRepeat) {
+    const questions = LESSONS.flatMap(({ runs }, index) =>
+      runs.map((run) => ({ run, lesson: index + 1 })),
+    );
+    const previous = questions[questions.findIndex(({ run }) => run === lessonRun) - 1];
+    if (previous === undefined) return command;
+    const open = openLesson(previous.lesson, previous.run);
+    return { ...open, cursor: open.run.actions.length, answerCell: previous.run.answerCell };
+  }
+  const { questionStep } = lessonRun;
+  const isUnanswered = hidesSpoilers && triedAnswer === null && cursor <= questionStep;
+  return isUnanswered && reducePageState(state, command).cursor > questionStep
+    ? { kind: 'go', to: questionStep }
+    : command;
 }

@@ -11,6 +11,7 @@ import {
   openAnswer,
 } from './flow.js';
 import { type PageCommand, type PageState, currentRun } from './page-state.js';
+import { useVerdictInView } from './verdict.js';
 
 interface LessonProps {
   readonly state: PageState;
@@ -32,6 +33,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
     lessonRun !== null && state.cursor > lessonRun.questionStep ? triedAnswer : null;
   const proofLink =
     answerCell !== null || judgedAnswer?.isCorrect ? lessonRun?.proofLink : undefined;
+  const verdictElement = useVerdictInView(judgedAnswer);
   const isLastQuestion = lessonNumber === LESSONS.length && lessonRun === runs.at(-1);
   return (
     <section class={answerCell === null ? 'task' : 'task answered'} aria-labelledby="lesson-title">
@@ -61,7 +63,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
           dispatch={dispatch}
         />
       )}
-      <div aria-live="polite">
+      <div aria-live="polite" ref={verdictElement}>
         {judgedAnswer !== null && (
           <Feedback answer={judgedAnswer} isLastQuestion={isLastQuestion} />
         )}

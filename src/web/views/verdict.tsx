@@ -1,5 +1,7 @@
 /** The verdict for the current step of a trace: what is chosen, which node went wrong, and which rule is violated. */
 
+import type { RefObject } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { RULES } from '../../../model/rules/rules.js';
@@ -81,4 +83,19 @@ export function VerdictBox({ table, playback, cursor, goToStep, note }: VerdictP
       <p class="note">{note}</p>
     </div>
   );
+}
+
+/**
+ * Returns the ref for the verdict on an answer, which a phone may have to scroll into view. The page
+ * scrolls back when the verdict goes, so that the next screen shows its whole picture.
+ */
+export function useVerdictInView(answer: object | null): RefObject<HTMLDivElement | null> {
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (answer === null) return undefined;
+    const top = scrollY;
+    element.current!.firstElementChild!.scrollIntoView({ block: 'nearest' });
+    return () => scrollTo({ top });
+  }, [answer]);
+  return element;
 }
