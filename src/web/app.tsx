@@ -27,6 +27,7 @@ import {
   EMBEDDED_ID,
   commandByFileId,
   commandToShow,
+  embeddedFileId,
   findFiles,
   rememberCommand,
   storeFiles,
@@ -37,7 +38,12 @@ import { OpenLogsView } from './playground/open-logs.js';
 import type { StepControls } from './views/controls.js';
 import { lessonFlowOf, openLesson, openLink, stateFromHash } from './views/flow.js';
 import { Header } from './views/header.js';
-import { type HistoryEntry, entryOfFileLink, stateFromEntry } from './views/history-entry.js';
+import {
+  type HistoryEntry,
+  type ViewFlags,
+  entryOfFileLink,
+  stateFromEntry,
+} from './views/history-entry.js';
 import { type KeyCommand, commandWhilePresenting } from './views/keys.js';
 import {
   type PageCommand,
@@ -47,18 +53,20 @@ import {
   reducePageState,
 } from './views/page-state.js';
 import { RunPage } from './views/run-page.js';
+import { ViewFlagsContext } from './views/shown-entry.js';
 import { TracePage } from './views/trace.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 /** Returns the entry to restore, or null if the address alone says what to show. */
 function currentEntry(): HistoryEntry | null {
+  const entry = savedEntry() ?? entryOfFileLink(location.hash);
+  const embeddedId = embeddedFileId();
+  // An entry for other embedded files is from before the page was regenerated.
   const showsEmbedded =
-    document.getElementById(EMBEDDED_ID) !== null && stateFromHash(location.hash) === null;
-  return (
-    savedEntry() ??
-    entryOfFileLink(location.hash) ??
-    (showsEmbedded ? entryOfFileLink(`#file=${EMBEDDED_ID}`) : null)
-  );
+    entry === null
+      ? stateFromHash(location.hash) === null
+      : entry.file?.id.startsWith(EMBEDDED_ID) && entry.file.id !== embeddedId;
+  return embeddedId !== null && showsEmbedded ? entryOfFileLink(`#file=${embeddedId}`) : entry;
 }
 
 function initialState(entry: HistoryEntry | null): PageState {
@@ -71,6 +79,7 @@ export function App() {
   const [state, apply] = useReducer(reducePageState, firstEntry, initialState);
   const [isPresenting, setPresenting] = usePresenting();
   const [isLabOpen, setLabOpen] = useState(firstEntry?.isLabOpen ?? false);
+  const [viewFlags, setViewFlags] = useState<ViewFlags>(firstEntry?.viewFlags ?? {});
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = lessonFlowOf(state);
   const {
@@ -91,6 +100,7 @@ export function App() {
   const { loadingLabel, readFiles, reopen } = useFileLoader(firstEntry, (command) => {
     dispatch(command);
     setLabOpen(false);
+    if (command.kind !== 'warn') setViewFlags({});
   });
   const restore = (entry: HistoryEntry): void =>
     reopen(entry.file?.id, (opened) =>
@@ -105,10 +115,11 @@ export function App() {
     const command = entry === null ? openLink(location.hash) : null;
     setPresenting(hasUrlFlag('present'));
     setLabOpen(entry?.isLabOpen ?? isLabOpen);
+    setViewFlags(entry?.viewFlags ?? {});
     if (entry !== null) restore(entry);
     else if (command !== null) reopen(undefined, () => applyAndPlay(command));
   });
-  useHistorySync(loadingLabel === null ? state : null, isLabOpen, isPresenting);
+  useHistorySync(loadingLabel === null ? state : null, isLabOpen, viewFlags, isPresenting);
   const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
     if (typeof command === 'object') digitKeyHandler.current(command.digit);
     else if (command === 'forward') advance(isKeyRepeat);
@@ -128,7 +139,7 @@ export function App() {
   const stepControls: StepControls = { ...autoplay, advance };
   const stepping = { cursor: state.cursor, dispatch, stepControls, nextAction: flow.next };
   return (
-    <>
+    <ViewFlagsContext.Provider value={[viewFlags, setViewFlags]}>
       <Header
         state={state}
         dispatch={dispatch}
@@ -183,7 +194,7 @@ export function App() {
           {openFilesView}
         </LabDrawer>
       )}
-    </>
+    </ViewFlagsContext.Provider>
   );
 }
 
@@ -228,12 +239,18 @@ function useFileLoader(firstEntry: HistoryEntry | null, onLoaded: (command: Page
     label: string,
     read: () => Promise<readonly LogFile[]>,
     show: (command: PageCommand) => void,
+    isNew = false,
   ): Promise<void> => {
     awaitedId.current = fileId;
     setLoadingLabel(label);
     await afterNextPaint();
-    const command = await commandToShow(await read(), fileId);
-    rememberCommand(fileId, command);
+    const files = await read();
+    const command = await commandToShow(files, fileId);
+    // Keeping a rejected file could evict the displayed one.
+    if (command.kind !== 'warn') {
+      rememberCommand(fileId, command);
+      if (isNew) storeFiles(fileId, files);
+    }
     if (awaitedId.current !== fileId) return;
     setLoadingLabel(null);
     show(command);
@@ -262,17 +279,14 @@ function useFileLoader(firstEntry: HistoryEntry | null, onLoaded: (command: Page
       return;
     }
     const fileId = Date.now().toString(36);
-    const read = async (): Promise<LogFile[]> => {
-      const logFiles = await Promise.all(
+    const read = (): Promise<LogFile[]> =>
+      Promise.all(
         files.map(async (file) => ({
           name: file.name,
           bytes: new Uint8Array(await file.arrayBuffer()),
         })),
       );
-      storeFiles(fileId, logFiles);
-      return logFiles;
-    };
-    void load(fileId, describeFiles(files), read, onLoaded);
+    void load(fileId, describeFiles(files), read, onLoaded, true);
   };
   return { loadingLabel, readFiles, reopen };
 }

@@ -4,16 +4,19 @@
  */
 
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { type HistoryEntry, addressOf, entryOf } from './views/history-entry.js';
+import { type HistoryEntry, type ViewFlags, addressOf, entryOf } from './views/history-entry.js';
 import { commandForKey, type KeyCommand } from './views/keys.js';
 import type { PageState } from './views/page-state.js';
+import { shownAddress } from './views/shown-entry.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 /** Returns what the page saved in the current history entry, or null if a link opened it. */
 export const savedEntry = (): HistoryEntry | null =>
   (history.state as Partial<HistoryEntry> | null)?.state ? (history.state as HistoryEntry) : null;
 
-/** Safari throws if the history changes too often. The page works without it. */
+const HISTORY_RETRY_MS = 500;
+
+/** If the history changes too often, Safari throws and Chromium ignores the change. */
 function writeHistory(method: 'pushState' | 'replaceState', entry: unknown, url?: string): void {
   try {
     history[method](entry, '', url);
@@ -29,20 +32,26 @@ export const keepInHistory = (): void => writeHistory('pushState', history.state
 export function useHistorySync(
   state: PageState | null,
   isLabOpen: boolean,
+  viewFlags: ViewFlags,
   isPresenting: boolean,
 ): void {
   useLayoutEffect(() => {
     if (state === null) return undefined;
     const address = `#${addressOf(state)}${isPresenting ? '&present' : ''}`;
+    shownAddress.hash = address;
     // If a view cannot draw this state, the page is unmounted first, and the entry keeps the last one.
     let isShown = true;
-    queueMicrotask(() => {
-      if (isShown) writeHistory('replaceState', { ...entryOf(state), isLabOpen }, address);
-    });
+    const write = (): void => {
+      if (!isShown) return;
+      const before: unknown = history.state;
+      writeHistory('replaceState', { ...entryOf(state), isLabOpen, viewFlags }, address);
+      if (history.state === before) setTimeout(write, HISTORY_RETRY_MS);
+    };
+    queueMicrotask(write);
     return () => {
       isShown = false;
     };
-  }, [state, isLabOpen, isPresenting]);
+  }, [state, isLabOpen, viewFlags, isPresenting]);
 }
 
 /** Registers one window listener that always calls the handler of the latest render. */
@@ -71,10 +80,12 @@ export function useKeyCommands(handler: (command: KeyCommand, isKeyRepeat: boole
     if (FOCUS_KEYS.includes(key)) isFocusClicked.current = false;
   });
   useListener('keydown', (event) => {
-    const { tagName, type } = event.target as HTMLInputElement;
+    const { tagName, type, id } = event.target as HTMLInputElement;
+    // The lesson list keeps the focus, but must not take a shortcut as the first letter of an entry.
+    const focusedTag = id === 'lesson-list' ? 'BUTTON' : tagName;
     const command = commandForKey(
       event,
-      type === 'range' ? 'RANGE' : tagName,
+      type === 'range' ? 'RANGE' : focusedTag,
       isFocusClicked.current,
     );
     if (command === null) return;

@@ -24,6 +24,17 @@ async function expectSameAfter(page: Page, ...actions: (() => Promise<unknown>)[
 const expectSameAfterReload = (page: Page): Promise<void> =>
   expectSameAfter(page, () => page.reload());
 
+function writePageWith(file: string, trace: Buffer): void {
+  const given = JSON.stringify([{ name: 'run.ndjson', base64: trace.toString('base64') }]);
+  writeFileSync(
+    file,
+    readFileSync(PAGE_PATH!, 'utf8').replace(
+      '<script id="code">',
+      `<script type="application/json" id="given">${given}</script>$&`,
+    ),
+  );
+}
+
 describe.skipIf(PAGE_PATH === undefined)('history in Chromium (npm run test:page)', () => {
   let browser: Browser;
   const open = async (hash: string): Promise<Page> => (await openPage(browser, hash)).page;
@@ -92,14 +103,7 @@ describe.skipIf(PAGE_PATH === undefined)('history in Chromium (npm run test:page
 
   it("keeps the Playground's steps in a page with an embedded trace", async () => {
     const file = join(temporaryFolder(), 'page.html');
-    const given = JSON.stringify([{ name: 'run.ndjson', base64: TRACE.toString('base64') }]);
-    writeFileSync(
-      file,
-      readFileSync(PAGE_PATH!, 'utf8').replace(
-        '<script id="code">',
-        `<script type="application/json" id="given">${given}</script>$&`,
-      ),
-    );
+    writePageWith(file, TRACE);
     const page = await open('');
     await page.goto(pathToFileURL(file).href);
     await page.waitForURL(/#file=given/);
@@ -123,6 +127,71 @@ describe.skipIf(PAGE_PATH === undefined)('history in Chromium (npm run test:page
     );
     const copy = await open(new URL(page.url()).hash.slice(1));
     await copy.getByText('Open the file again').waitFor();
+  });
+
+  it('shows the new trace, not the old impact, after the page is regenerated', async () => {
+    const file = join(temporaryFolder(), 'page.html');
+    writePageWith(file, TRACE);
+    const page = await open('');
+    await page.goto(pathToFileURL(file).href);
+    await click(page, 'Show impact');
+    await page.waitForURL(/continued/);
+    writePageWith(file, readFileSync('traces/rejected/rule-decision-has-quorum-broken.ndjson'));
+    await page.reload();
+    await page.getByRole('heading', { name: 'decision-has-quorum' }).first().waitFor();
+    expect(page.url()).not.toContain('continued');
+  });
+
+  it('copies the current link while the history is throttled, and writes it later', async () => {
+    const page = await open('lesson=1&at=4');
+    await click(page, 'Lab');
+    await page.evaluate(() => {
+      history.replaceState = () => undefined;
+      navigator.clipboard.writeText = () => Promise.reject(new Error('show the link instead'));
+    });
+    await page.keyboard.press('ArrowLeft');
+    await click(page, 'Copy link to this step');
+    await page.getByText(/#lesson=1.*at=3/).waitFor();
+    await page.evaluate(() => Reflect.deleteProperty(history, 'replaceState'));
+    await page.waitForURL(/at=3/);
+  });
+
+  it('keeps the displayed trace when a large file is rejected', async () => {
+    const page = await openWithTrace();
+    await page.evaluate(() => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([new Uint8Array(3 * 2 ** 20)], 'zeros.bin'));
+      dispatchEvent(new DragEvent('drop', { dataTransfer }));
+    });
+    await page.locator('.notice[role=alert]').getByRole('button').click();
+    await expectSameAfterReload(page);
+  });
+
+  it('keeps a continued run whose file is missing', async () => {
+    const page = await openWithTrace();
+    await click(page, 'Show impact');
+    await page.waitForURL(/continued/);
+    await expectSameAfter(
+      page,
+      () => page.evaluate(() => sessionStorage.clear()),
+      () => page.reload(),
+      () => page.locator('.notice[role=alert]').getByRole('button').click(),
+    );
+  });
+
+  it('moves through the lesson list by keyboard, and then presents', async () => {
+    const page = await open('lesson=1&at=4');
+    await page.getByLabel('Lesson', { exact: true }).focus();
+    for (const key of ['ArrowDown', 'ArrowDown', 'p']) await page.keyboard.press(key);
+    await page.waitForURL(/#lesson=3.*&present/);
+  });
+
+  it('keeps the timeline and the open report in a reload', async () => {
+    const page = await openWithTrace();
+    for (const name of ['Timeline', 'Report']) await click(page, name);
+    await expectSameAfterReload(page);
+    await page.locator('.board.with-timeline').waitFor();
+    await page.getByRole('button', { name: 'Report', expanded: true }).waitFor();
   });
 
   it('keeps a second branch in a reload', async () => {

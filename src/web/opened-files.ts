@@ -6,7 +6,7 @@ import { isExploreJson, loadModelRuns } from './playback/model-file.js';
 import { type LogFile, loadLogs } from './playback/trace-file.js';
 import type { PageCommand } from './views/page-state.js';
 
-/** The id of the element in which `paxcheck web` embeds files, which is also their file id. */
+/** The id of the element in which `paxcheck web` embeds files, and the prefix of their file id. */
 export const EMBEDDED_ID = 'given';
 const STORAGE_PREFIX = 'paxcheck-file-';
 /** Browsers store about 5 MB for a tab, and base64 adds a third. */
@@ -25,12 +25,22 @@ export function rememberCommand(fileId: string, command: PageCommand): void {
   commandByFileId.set(fileId, command);
 }
 
+/** Returns the embedded files' id, if there are any. It hashes them, as a page may be regenerated. */
+export function embeddedFileId(): string | null {
+  const text = document.getElementById(EMBEDDED_ID)?.textContent;
+  if (!text) return null;
+  let hash = 0;
+  for (let index = 0; index < text.length; index++)
+    hash = Math.imul(hash ^ text.charCodeAt(index), 0x1000193);
+  return `${EMBEDDED_ID}-${(hash >>> 0).toString(36)}`;
+}
+
 /** Returns the embedded or stored files with this id, or null if there are none. */
 export function findFiles(fileId: string): LogFile[] | null {
   try {
     const text =
-      fileId === EMBEDDED_ID
-        ? document.getElementById(fileId)?.textContent
+      fileId === embeddedFileId()
+        ? document.getElementById(EMBEDDED_ID)?.textContent
         : sessionStorage.getItem(STORAGE_PREFIX + fileId);
     if (!text) return null;
     return (JSON.parse(text) as EncodedFile[]).map(({ base64, ...file }) => ({

@@ -1,6 +1,6 @@
 /** The viewer for general runs: the timeline, the nodes, and what happens in the current step. */
 
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { toPrintable } from '../../trace/parse/show.js';
 import { ClusterView } from '../cluster/cluster-view.js';
 import { Timeline } from '../diagram/timeline.js';
@@ -11,6 +11,7 @@ import { type StepControls, Controls } from '../views/controls.js';
 import type { NextAction } from '../views/flow.js';
 import type { GeneralRun, RunBallots } from '../views/general-run.js';
 import type { PageCommand } from '../views/page-state.js';
+import { useViewFlag } from '../views/shown-entry.js';
 import { BallotTableView } from '../views/table.js';
 
 const MAX_LANE_WIDTH = 64;
@@ -58,7 +59,7 @@ export function RunSteps({
 
 function Nodes({ run, cursor }: { readonly run: GeneralRun; readonly cursor: number }) {
   const { ballots } = run;
-  const [showsBallots, setShowsBallots] = useState(true);
+  const [showsBallots, setShowsBallots] = useViewFlag('ballots', true);
   const scene = useMemo(() => run.sceneAt(cursor), [run, cursor]);
   return (
     <div class="model-cluster">

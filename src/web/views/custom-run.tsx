@@ -50,7 +50,11 @@ export function CustomRunPanel({
           />
         )}
         {origin !== undefined ? (
-          <button type="button" onClick={() => dispatch({ kind: 'goBack' })}>
+          <button
+            type="button"
+            disabled={state.sourceTrace === null}
+            onClick={() => dispatch({ kind: 'goBack' })}
+          >
             Back to the trace
           </button>
         ) : (

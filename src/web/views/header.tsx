@@ -73,11 +73,10 @@ const LessonPicker = ({
         {lessonNumber === null ? 'Lessons' : `Lesson ${lessonNumber} of ${LESSONS.length}`} ▾
       </span>
       <select
+        id="lesson-list"
         aria-label="Lesson"
         value={lessonNumber ?? (isCustomRun ? '' : 'trace')}
         onChange={({ currentTarget }) => {
-          // A focused list would take a shortcut as the first letter of an entry.
-          currentTarget.blur();
           if (currentTarget.value === '') onSelectCustomRun();
           else onSelectLesson(Number(currentTarget.value));
         }}

@@ -20,6 +20,11 @@ interface FilePlace {
   readonly isContinued: boolean;
 }
 
+/** The toggles that the user has set in the views of a file. */
+export type ViewFlags = Readonly<
+  Partial<Record<'report' | 'boardTimeline' | 'sceneTimeline' | 'ballots', boolean>>
+>;
+
 /** Plain data, which the browser can copy. */
 export interface HistoryEntry {
   /** The state without its files and its picked answer. */
@@ -27,6 +32,7 @@ export interface HistoryEntry {
   readonly answerIndex: number;
   readonly file: FilePlace | null;
   readonly isLabOpen?: boolean;
+  readonly viewFlags?: ViewFlags;
 }
 
 function filePlaceOf({ fileId, trace, model, sourceTrace, cursor }: PageState): FilePlace | null {
@@ -90,7 +96,8 @@ export function stateFromEntry(
   if (file === null)
     return { ...state, pickedAnswer: answersOf(state.lesson)[answerIndex] ?? null };
   const shown = reducePageState(INITIAL_PAGE_STATE, selectPart(opened, file.part));
-  if (opened.kind === 'warn') return { ...(state.playground ?? shown), notice: opened.notice };
+  if (opened.kind === 'warn')
+    return { ...(file.isContinued ? state : (state.playground ?? shown)), notice: opened.notice };
   const { trace, model, cursor } = reducePageState(shown, {
     kind: 'go',
     to: file.cursor ?? shown.cursor,

@@ -11,6 +11,7 @@ import { enabledMutants, describeCluster } from '../run/config.js';
 import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import type { Run } from '../run/run.js';
 import { iframeSnippet, isLocalUrl, shareLink, serializePage } from '../run/share.js';
+import { shownLocation } from './shown-entry.js';
 
 interface ShareProps {
   readonly playback: Playback;
@@ -115,12 +116,15 @@ function PageLinkButtons({
     : '';
   return (
     <div class="fields">
-      <button type="button" onClick={() => void copy(shareLink(location), 'Link', localUrlWarning)}>
+      <button
+        type="button"
+        onClick={() => void copy(shareLink(shownLocation()), 'Link', localUrlWarning)}
+      >
         Copy link to this step
       </button>
       <button
         type="button"
-        onClick={() => void copy(iframeSnippet(location), 'Embed code', localUrlWarning)}
+        onClick={() => void copy(iframeSnippet(shownLocation()), 'Embed code', localUrlWarning)}
       >
         Copy embed code
       </button>

@@ -27,6 +27,7 @@ import { InvariantList } from './invariant-list.js';
 import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
 import { ShareView } from './share.js';
+import { useViewFlag } from './shown-entry.js';
 import { BallotTableView } from './table.js';
 import {
   type PicturedTrace,
@@ -65,7 +66,7 @@ export function TracePage({
   children,
 }: TracePageProps) {
   const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
-  const [isReportOpen, setReportOpen] = useState(false);
+  const [isReportOpen, setReportOpen] = useViewFlag('report', false);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const goToLine = (line: number): void => {
     const lineStep = stepOfLine(line);
@@ -271,7 +272,7 @@ function TraceBoard({
   goToStep,
   children,
 }: TraceViewProps & { readonly pictured: PicturedTrace }) {
-  const [showsTimeline, setShowsTimeline] = useState(false);
+  const [showsTimeline, setShowsTimeline] = useViewFlag('boardTimeline', false);
   const { run, stepCounts } = pictured;
   const isStep = stepCounts[cursor] !== stepCounts[cursor - 1];
   const [phase, isMoving] = usePhase(
@@ -317,7 +318,7 @@ function TraceBoard({
 
 /** Shows any other trace as a timeline or as cards, beside its ballot table. */
 function TraceScene({ playback, cursor, goToStep, children }: TraceViewProps) {
-  const [showsTimeline, setShowsTimeline] = useState(true);
+  const [showsTimeline, setShowsTimeline] = useViewFlag('sceneTimeline', true);
   const { table, focus } = tableAndFocusAt(playback, cursor);
   return (
     <div class="scene">
