@@ -4,12 +4,14 @@
  */
 
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, BrowserType, Page } from 'playwright-core';
 
 /** The path of the built page. The browser tests are skipped if it is not set. */
 export const PAGE_PATH = process.env.PAXCHECK_PAGE;
 /** The endpoint of the browser server that all tests share. */
 const BROWSER_ENDPOINT = process.env.PAXCHECK_BROWSER;
+/** The path of a Firefox to use instead of that server. Each test file starts its own. */
+const FIREFOX_PATH = process.env.PAXCHECK_FIREFOX;
 
 /** The folder that receives a screenshot of each view. */
 const SCREENSHOT_DIR = fileURLToPath(new URL('../../../screenshots/', import.meta.url));
@@ -25,7 +27,17 @@ export const pageUrl = (hash = ''): string =>
 
 export async function connectBrowser(): Promise<Browser> {
   const { chromium } = await import('playwright-core');
-  return chromium.connect(BROWSER_ENDPOINT!);
+  if (FIREFOX_PATH === undefined) return chromium.connect(BROWSER_ENDPOINT!);
+  // The two releases differ in no call that the tests make.
+  const { firefox } = (await import('playwright-firefox-esr')) as unknown as {
+    firefox: BrowserType;
+  };
+  return firefox.launch({
+    // This channel drives an ordinary Firefox over WebDriver BiDi.
+    channel: 'moz-firefox',
+    executablePath: FIREFOX_PATH,
+    firefoxUserPrefs: { 'ui.prefersReducedMotion': 1 },
+  });
 }
 
 export interface OpenedPage {
@@ -48,7 +60,8 @@ export async function openPage(
 ): Promise<OpenedPage> {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 900 },
-    reducedMotion: 'reduce',
+    // Firefox cannot emulate media features, so `connectBrowser` sets a preference instead.
+    ...(FIREFOX_PATH === undefined && { reducedMotion: 'reduce' }),
     ...options,
   });
   for (const content of scripts) await context.addInitScript({ content });
