@@ -59,6 +59,13 @@ describe.skipIf(PAGE_PATH === undefined)('history in Chromium (npm run test:page
     await copy.getByText('✓ Correct.').waitFor();
   });
 
+  it.each(['Timeline', 'Algorithm'])("keeps a lesson's view %s in a reload", async (view) => {
+    const page = await open('lesson=1&at=4');
+    await click(page, view);
+    await page.getByRole('button', { name: view, pressed: true }).waitFor();
+    await expectSameAfterReload(page);
+  });
+
   it('keeps the repaired run in a reload', async () => {
     const page = await open('lesson=12&at=4');
     for (const name of ['Reject it', 'Show summary', 'Fix the bug']) await click(page, name);

@@ -21,7 +21,6 @@ export function OpenLogsView({
           <input
             type="file"
             multiple
-            accept=".ndjson,.jsonl,.json,.txt"
             onChange={({ currentTarget }) => readFiles([...(currentTarget.files ?? [])])}
           />
         </label>

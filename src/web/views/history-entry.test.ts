@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { LESSONS } from '../lessons/lessons.js';
 import { commandToShow } from '../opened-files.js';
 import { availableChoices, stateChangingChoices } from '../run/choices.js';
+import { DEFAULT_CONFIG } from '../run/config.js';
 import { lessonFlowOf, openAnswer, openLesson, stateFromHash } from './flow.js';
 import { addressOf, entryOf, entryOfFileLink, stateFromEntry } from './history-entry.js';
 import {
@@ -20,6 +21,13 @@ const FILES = await Promise.all(
     (name, index) => commandToShow([{ name, bytes: readFileSync(name) }], `${index}`),
   ),
 );
+
+const CLUSTERS = [
+  { acceptors: 4, quorums: [3, 2] as const },
+  { mutants: ['A2'] },
+  { isRegister: true as const },
+  { slots: 2 },
+].map((change) => ({ ...DEFAULT_CONFIG, ...change }));
 
 /** Lists what the user can do, in groups that are equally likely. */
 function commandsAt(state: PageState): PageCommand[][] {
@@ -45,6 +53,7 @@ function commandsAt(state: PageState): PageCommand[][] {
         ]
       : [],
     state.sourceTrace ? [{ kind: 'goBack' }] : [],
+    (trace ?? model) ? [] : CLUSTERS.map((config) => ({ kind: 'configure', config })),
     (trace ?? model)
       ? []
       : stateChangingChoices(availableChoices(run, cursor)).map(({ action }) => ({

@@ -20,10 +20,14 @@ interface FilePlace {
   readonly isContinued: boolean;
 }
 
-/** The toggles that the user has set in the views of a file. */
-export type ViewFlags = Readonly<
-  Partial<Record<'report' | 'boardTimeline' | 'sceneTimeline' | 'ballots', boolean>>
->;
+/** The toggles that the user has set in the views. */
+export interface ViewFlags {
+  readonly report?: boolean;
+  readonly boardTimeline?: boolean;
+  readonly sceneTimeline?: boolean;
+  readonly ballots?: boolean;
+  readonly runView?: 'Picture' | 'Timeline' | 'Algorithm';
+}
 
 /** Plain data, which the browser can copy. */
 export interface HistoryEntry {

@@ -1,12 +1,12 @@
 /** The picture of a model run above its ballot table, with toggles for the timeline and the algorithm. */
 
-import { useState } from 'preact/hooks';
 import { NodeCard } from '../cluster/cluster-view.js';
 import { Timeline } from '../diagram/timeline.js';
 import type { Moment } from '../picture/moment.js';
 import { type PictureControl, PictureView } from '../picture/picture-view.js';
 import { pictureAt } from '../picture/picture.js';
 import { AlgorithmPanel } from './algorithm.js';
+import { useViewFlag } from './shown-entry.js';
 import { type ShownRun, focusAt, tableAt } from './shown-run.js';
 import { BallotTableView } from './table.js';
 
@@ -25,7 +25,7 @@ export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFig
   // A trace may follow another variant of Paxos than the algorithm states.
   const toggles: Toggle[] =
     run.config.origin === undefined ? ['Timeline', 'Algorithm'] : ['Timeline'];
-  const [pressed, press] = useState<Toggle | null>(null);
+  const [pressed, press] = useViewFlag('runView', 'Picture');
   const view = toggles.find((toggle) => toggle === pressed);
   const picture = pictureAt(shown, moment);
   const table = tableAt(shown, moment.acceptorStep);
@@ -37,7 +37,7 @@ export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFig
             type="button"
             key={toggle}
             aria-pressed={toggle === view}
-            onClick={() => press(toggle === view ? null : toggle)}
+            onClick={() => press(toggle === view ? 'Picture' : toggle)}
           >
             {toggle}
           </button>

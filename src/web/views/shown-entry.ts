@@ -15,10 +15,10 @@ export const ViewFlagsContext = createContext<readonly [ViewFlags, (flags: ViewF
 ]);
 
 /** Works like `useState`, but keeps the value in the history entry. */
-export function useViewFlag(
-  name: keyof ViewFlags,
-  initial: boolean,
-): readonly [boolean, (isOn: boolean) => void] {
+export function useViewFlag<Name extends keyof ViewFlags>(
+  name: Name,
+  initial: NonNullable<ViewFlags[Name]>,
+): readonly [NonNullable<ViewFlags[Name]>, (value: ViewFlags[Name]) => void] {
   const [flags, setFlags] = useContext(ViewFlagsContext);
-  return [flags[name] ?? initial, (isOn) => setFlags({ ...flags, [name]: isOn })];
+  return [flags[name] ?? initial, (value) => setFlags({ ...flags, [name]: value })];
 }
