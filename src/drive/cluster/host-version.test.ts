@@ -18,7 +18,9 @@ test.each([1, 8])('refuses a host of version %i', (hostVersion) => {
 });
 
 test.each([8, 9])('refuses a copied layer on a host of version %i', (hostVersion) => {
-  expect(problemOf({ hostVersion, caps: { sockets: true } })).toContain('drive --program ADAPTER');
+  expect(problemOf({ hostVersion, caps: { sockets: true } })).toMatch(
+    /drive --program ADAPTER.*docs\/reference\/simulated-sockets\.md#replace-a-copied-layer/,
+  );
 });
 
 test.each<[string, Fields]>([

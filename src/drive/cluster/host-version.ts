@@ -19,7 +19,7 @@ export function findHostProblem({
     return [
       'simulated sockets without "confined", so it runs on an outdated copy of them, which lets the program change your files',
       'Use "paxcheck drive --program ADAPTER" instead; a Go adapter must first move into the package ' +
-        'that it tests. To replace the copy and its test, see docs/guides/programs.md#replace-a-copied-layer.',
+        'that it tests. To replace the copy and its test, see docs/reference/simulated-sockets.md#replace-a-copied-layer.',
     ];
   if (hostVersion < MIN_HOST_VERSION)
     return [
