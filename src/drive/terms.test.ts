@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { modelLeader } from '../../conformance/subjects/model-leader.js';
 import {
@@ -10,7 +11,7 @@ import {
   driveModule,
   driveRoleModule,
 } from './drive.js';
-import { Terms } from './terms.js';
+import { type SubjectHello, Terms } from './terms.js';
 
 /** An acceptor without a disk. It votes only in ballots at least `margin` above its promise. */
 const acceptorWith = (margin: number): AcceptorModule => ({
@@ -136,4 +137,45 @@ test('an adapter is told what to declare, and which of its roles were not tested
   expect(terms.declare('noop', '0')).toBe('declare "noop": 0 in the answer to hello');
   expect(terms.untestedRestarts).toContain('caps.restart');
   expect(terms.listUntestedRoles('leader')).toEqual([expect.stringContaining('--role cluster')]);
+});
+
+const readGuide = (name: string): string =>
+  readFileSync(new URL(`../../docs/guides/${name}.md`, import.meta.url), 'utf8');
+
+const termsOf = (fields: Partial<SubjectHello>): Terms =>
+  new Terms({ id: 1, version: 1, implementation: { name: 'a' }, roles: ['node'], ...fields });
+
+test.each([
+  ['node', 'init.memory', 'fault-injection'],
+  ['acceptor', 'init.dir', 'javascript'],
+] as const)('the module of one %s is told to keep its state in %s', (role, place, guide) => {
+  const terms = termsOf({ roles: [role], exportedRoles: [] });
+  expect(terms.untestedRestarts.match(/init\.\w+/g)).toEqual([place]);
+  expect(readGuide(guide)).toContain(place);
+});
+
+test.each([
+  ['Python', 'Python'],
+  ['Go', 'Go'],
+  ['Java', 'Java'],
+  ['JavaScript', 'Node'],
+])('a program in %s is advised as its section of the guide spells it', (language, title) => {
+  const terms = termsOf({ implementation: { name: 'a', language }, caps: { sockets: true } });
+  const section = readGuide('programs')
+    .split(/^## /m)
+    .find((text) => text.startsWith(`A ${title} program`));
+  const spelling = terms.ruleOut('powerFailures');
+  expect(section).toContain(spelling);
+  expect(section).toContain(terms.restartOptions.never);
+  expect(terms.setCapability('powerFailures', false)).toContain(spelling);
+});
+
+test.each([
+  ['Python', '"caps": {"crash": True}'],
+  ['Go', 'Caps: Fields{"crash": true}'],
+  ['Java', '"caps", Map.of("crash", true)'],
+  ['rust', '"caps": {"crash": true}'],
+])('the user of the %s host is told to declare %s', (language, spelling) => {
+  const terms = termsOf({ implementation: { name: 'a', language }, hostVersion: 9 });
+  expect(terms.untestedRestarts).toBe(`restarts (declare ${spelling} in the options of serve)`);
 });

@@ -1,6 +1,7 @@
 /**
  * The words in which a report speaks of what the user wrote. An adapter declares things in its
  * answer to `hello`, a cluster host takes them as options of `serve`, and a module exports them.
+ * Each is spelled as the user's guide spells it.
  */
 
 import type { DriveCaps, HelloAnswer } from '../trace/wire/wire.js';
@@ -32,15 +33,22 @@ export type DeclaredLimit = 'ballots.max' | 'values.kind';
 
 export type Capability = keyof DriveCaps;
 
-/** What a module must do besides exporting a capability. */
-const MODULE_DUTIES: Partial<Record<Capability, string>> = {
+type Duties = Partial<Record<Capability, string>>;
+
+/** What the module of a single role must do besides exporting a capability. */
+const ROLE_DUTIES: Duties = {
   crash: 'keep state in init.dir',
   persist: 'add the method persist',
   decided: 'add the method decided',
   trim: 'add the method trim',
   install: 'add the method install',
-  syncs: 'add the method crashBeforeSync',
-  unsynced: 'add the method keepWrites',
+};
+
+/** The same for the module of a cluster. Its guides do not teach the two methods. */
+const NODE_DUTIES: Duties = {
+  crash: 'keep state in init.memory',
+  syncs: 'add the method crashBeforeSync of spec/driver-protocol.md#crashes-within-a-step',
+  unsynced: 'add the method keepWrites of spec/driver-protocol.md#unsynced-writes',
 };
 
 export class Terms {
@@ -50,11 +58,21 @@ export class Terms {
     this.noun = hello.exportedRoles === undefined ? 'adapter' : 'module';
   }
 
+  /** A program's adapter has no settings, request ids or operator commands. */
+  get isProgram(): boolean {
+    return this.hello.caps?.sockets === true;
+  }
+
+  /** Only an adapter that speaks the protocol itself knows the fields of `hello` by their paths. */
+  private get writesHello(): boolean {
+    return this.noun === 'adapter' && !this.isProgram && this.hello.hostVersion === undefined;
+  }
+
   /** Where the user writes declarations. */
   get place(): string {
     if (this.noun === 'module') return "the module's exports";
-    if (this.hello.caps?.sockets === true) return "the adapter's options";
-    return this.hello.hostVersion === undefined ? 'the answer to hello' : 'the options of serve';
+    if (this.isProgram) return "the adapter's options";
+    return this.writesHello ? 'the answer to hello' : 'the options of serve';
   }
 
   capability(name: Capability): string {
@@ -76,9 +94,17 @@ export class Terms {
 
   /** Tells the user to add a capability. */
   enable(name: Capability): string {
-    if (this.noun === 'adapter') return `declare caps.${name}`;
-    const duty = MODULE_DUTIES[name];
-    return `export capabilities with ${name}: true${duty === undefined ? '' : `, and ${duty}`}`;
+    if (this.writesHello) return `declare caps.${name}`;
+    const duties = this.hello.roles.includes('node') ? NODE_DUTIES : ROLE_DUTIES;
+    const duty = this.noun === 'module' ? duties[name] : undefined;
+    return this.setCapability(name, true) + (duty === undefined ? '' : `, and ${duty}`);
+  }
+
+  /** Tells the user to give a capability this value. */
+  setCapability(name: Capability, value: boolean): string {
+    return this.noun === 'module'
+      ? `export capabilities with ${name}: ${value}`
+      : `declare ${this.spellCapability(name, value)} in ${this.place}`;
   }
 
   /** How a program's adapter forces restarts, and how it ends them. */
@@ -91,22 +117,22 @@ export class Terms {
 
   /** How a program's adapter sets a capability to false. */
   ruleOut(name: Capability): string {
-    const { language } = this.hello.implementation;
-    if (language === 'Go') return `Caps: paxcheck.Fields{"${name}": false}`;
     return this.spellCapability(name, false);
   }
 
   private spellCapability(name: Capability, value: boolean): string {
-    const { language } = this.hello.implementation;
+    const language = this.writesHello ? undefined : this.hello.implementation.language;
+    if (language === 'Go')
+      return `Caps: ${this.isProgram ? 'paxcheck.' : ''}Fields{"${name}": ${value}}`;
     if (language === 'Java') return `"caps", Map.of("${name}", ${value})`;
     if (language === 'JavaScript') return `caps: { ${name}: ${value} }`;
-    return `"caps": {"${name}": ${value ? 'True' : 'False'}}`;
+    if (language === 'Python') return `"caps": {"${name}": ${value ? 'True' : 'False'}}`;
+    return `"caps": {"${name}": ${value}}`;
   }
 
   /** How to declare that clocks drift by at most a tenth. */
   get driftOption(): string {
-    const layer =
-      this.hello.caps?.sockets === true ? this.hello.implementation.language : undefined;
+    const layer = this.isProgram ? this.hello.implementation.language : undefined;
     if (layer === 'Go') return 'Clocks: paxcheck.Fields{"drift": 0.1} in Options';
     if (layer === 'JavaScript') return 'clocks: { drift: 0.1 }';
     return layer === 'Java' ? '"clocks", Map.of("drift", 0.1)' : '"clocks": {"drift": 0.1}';
@@ -115,9 +141,8 @@ export class Terms {
   /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */
   get untestedRestarts(): string {
     if (this.hello.caps?.mayStoreNothing === true) return 'restarts (the program writes no file)';
-    if (this.hello.caps?.sockets === true)
-      return 'restarts (the adapter says that the program stores nothing)';
-    return `restarts (${this.enable('crash')}${this.noun === 'module' ? '' : ' or caps.restart'})`;
+    if (this.isProgram) return 'restarts (the adapter says that the program stores nothing)';
+    return `restarts (${this.enable('crash')}${this.writesHello ? ' or caps.restart' : ''})`;
   }
 
   /** The values of `--role` that the subject supports. */

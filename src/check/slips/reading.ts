@@ -13,7 +13,11 @@ export interface Run {
 /** What `drive` knows beyond the events. */
 export interface AdapterFacts {
   /** The words for what the user wrote: an adapter, a host or a module. */
-  readonly terms: { readonly place: string; readonly enable: (name: 'requests') => string };
+  readonly terms: {
+    readonly place: string;
+    readonly isProgram?: boolean;
+    readonly enable: (name: 'requests') => string;
+  };
   /** True if the event's node sent a message between that event and its next crash. */
   readonly sendsAfter: (line: number) => boolean;
   /** True if the node's last crash before the event, or its next one, kept its unsynced writes. */

@@ -112,6 +112,18 @@ test.each([
   expect([verdict, slips?.[0]?.id]).toEqual(['inconclusive', id]);
 });
 
+test.each([true, false])("a batch needs no request ids if it is a program's: %s", (isProgram) => {
+  const header = buildHeader({ nodes: colocated(NODES), ...MULTI });
+  const trace = buildTrace(header, `${elect()}; ${vote('["x","y"]')}`);
+  const { slips } = withSlips(checkTrace(trace, 'harness'), trace, 'harness', {
+    terms: { place: 'the options', isProgram, enable: (name) => `declare caps.${name}` },
+    sendsAfter: () => true,
+    keepsWritesAround: () => false,
+  });
+  expect(JSON.stringify(slips)).toContain('first report it as');
+  expect(JSON.stringify(slips).includes('caps.requests')).toBe(!isProgram);
+});
+
 test('nothing explains a lost vote that may have been sent', () =>
   expect(
     slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, {

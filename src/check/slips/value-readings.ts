@@ -82,9 +82,10 @@ export function undeclaredBatch(run: FailedRun): Reading | undefined {
   return {
     events: withProposals(run, batches),
     condition: `${showValue(batches[0]!.value)} is a batch or wrapper that keeps the clients' values intact`,
-    remedy: traceProfileOf(run.header).hasSlots
-      ? `${source}, and list the requests' ids as "ops" in accept and decided events (or, if it holds the values as plain JSON, ${report})`
-      : report,
+    remedy:
+      traceProfileOf(run.header).hasSlots && run.adapter?.terms.isProgram !== true
+        ? `${source}, and list the requests' ids as "ops" in accept and decided events (or, if it holds the values as plain JSON, ${report})`
+        : report,
   };
 }
 

@@ -64,10 +64,11 @@ export function listUntestedCommands(
   reached: { readonly commands?: CommandCoverage; readonly runsByClusterSize: object },
 ): string[] {
   const { commands = [], spares = 0, complete = [] } = hello;
-  if (commands.length === 0)
-    return driveProfileOf(hello).hasSlots
-      ? [`changes of members by an operator (there are no "commands" in ${new Terms(hello).place})`]
-      : [];
+  if (commands.length === 0) {
+    const { isProgram, place } = new Terms(hello);
+    const reason = isProgram ? '' : ` (there are no "commands" in ${place})`;
+    return driveProfileOf(hello).hasSlots ? [`changes of members by an operator${reason}`] : [];
+  }
   const { sent = 0, taken = {}, changes = 0 } = reached.commands ?? {};
   if (sent === 0) return ['commands (none was sent; only simulated runs have them)'];
   const refused = commands.filter((name) => !Object.hasOwn(taken, name));

@@ -10,6 +10,9 @@ import { type JudgedHello, isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
 import { STORE_ADVICE, isStore } from './store.js';
 
+const PROGRAM_GUIDE = 'docs/guides/programs.md';
+const READS_GUIDE = 'docs/guides/fault-injection.md#report-reads';
+
 /** A reason why a search without findings cannot pass. */
 interface EventGap {
   readonly reason: string;
@@ -40,7 +43,7 @@ function listUnansweredReads({ reads }: ClusterCoverage): EventGap[] {
   return [
     {
       reason: `the nodes declare reads, but answered none of ${count(reads.sent)} reads`,
-      remedy: 'Report the answer to a read as {"kind":"read","op":...,"upto":...}.',
+      remedy: `Report the answer to a read as {"kind":"read","op":...,"upto":...}: see ${READS_GUIDE}.`,
     },
   ];
 }
@@ -71,7 +74,13 @@ export function listUncheckedReads(
   { reads, hasReplyWithSlot }: ClusterCoverage,
 ): string[] {
   if (!driveProfileOf(hello).hasSlots) return [];
-  if (!wantsReads(hello)) return [`reads (${new Terms(hello).enable('reads')})`];
+  const terms = new Terms(hello);
+  if (!wantsReads(hello))
+    return [
+      terms.isProgram
+        ? `reads (test put and get with another adapter: see ${PROGRAM_GUIDE}#a-replicated-store)`
+        : `reads (${terms.enable('reads')}: see ${READS_GUIDE})`,
+    ];
   if ((reads?.answered ?? 0) === 0) return ['reads (none was answered)'];
   return hello.complete?.includes('returned') === true && hasReplyWithSlot === true
     ? []
@@ -94,8 +103,6 @@ export const hidesProgress = ({ hosts: { hello }, statistics, reached }: Cluster
   hello.outcomesOnly === true &&
   !isOutcomeKind('decided', driveProfileOf(hello)) &&
   (!statistics.hasDecided || lacksWholeLogDecisions(reached));
-
-const PROGRAM_GUIDE = 'docs/guides/programs.md';
 
 /** The advice for nodes that reported no decision. */
 export function adviseDecisionEvents({ hosts, statistics }: ClusterHarness): string {

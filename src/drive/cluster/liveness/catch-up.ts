@@ -22,9 +22,9 @@ export const CATCH_UP: LivenessProperty = {
   shrinking: { phaseShare: 0.02, maxSteps: Infinity },
   problem: (laggard) => `replica ${laggard!.node} does not catch up`,
   stepsLabel: 'Repeats',
-  advice: () =>
+  advice: (_, terms) =>
     'Check how a replica gets the entries or the snapshot that it has missed, also if those ' +
-    'are lost. If replicas need not catch up by design, declare "caps": {"catchUp": false}.',
+    `are lost. If replicas need not catch up by design, ${terms.setCapability('catchUp', false)}.`,
   untested: ({ excusesReplicas, terms }) =>
     excusesReplicas !== undefined &&
     (excusesReplicas === 'declared'

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { polling } from '../../../../conformance/subjects/designs/polling.js';
+import {
+  createThreeNodeHarness,
+  reportingOnlyDecisions,
+} from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
 import type { HelloAnswer, NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
@@ -134,6 +138,22 @@ test.each([true, false])('a pass names the limits of simulated sockets: %s', asy
   for (const capability of ['syncs', 'unsynced'])
     expect(text.includes(`${capability}: true`)).toBe(!sockets);
 });
+
+test.each([true, false])(
+  'the pass of a log offers only what its adapter can do, with sockets: %s',
+  async (sockets) => {
+    const module: NodeModule = {
+      ...reportingOnlyDecisions(polling()),
+      capabilities: { timers: true, sockets },
+    };
+    const report = await driveClusterModule(module, 'nodes', { ...SMALL, nodes: 3, runs: 2 });
+    const text = [...report.notChecked, ...report.next].join('\n');
+    expect(report.verdict).toBe('conforms');
+    for (const name of ['#report-reads', '#vary-the-settings', '"commands"', 'asked for none'])
+      expect(text.includes(name), name).toBe(!sockets);
+    expect(text.includes('programs.md#a-replicated-store')).toBe(sockets);
+  },
+);
 
 test('a program that decides nothing is sent to its guide', async () => {
   const createNode = () => ({ propose: () => undefined, deliver: () => undefined });

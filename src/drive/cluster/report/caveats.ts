@@ -40,7 +40,8 @@ export function listCaveats({
       headline: "values were not compared with the clients'",
       advice:
         'To find damaged commands, report decided or applied values that contain the values of ' +
-        'their requests as JSON. In a replicated log, also list those requests in "ops".',
+        'their requests as JSON.' +
+        (terms.isProgram ? '' : ' In a replicated log, also list those requests in "ops".'),
     });
   if (declaredVerbatimOf(hosts.hello) === false)
     caveats.push({
@@ -58,7 +59,7 @@ export function listCaveats({
     caveats.push({
       headline: `${joinWithAnd(witnesses)} learned no new decision even without faults`,
       advice:
-        `If ${joinWithAnd(witnesses)} must catch up, declare "caps": {"catchUp": true}. For a ` +
+        `If ${joinWithAnd(witnesses)} must catch up, ${terms.enable('catchUp')}. For a ` +
         'witness, declare nothing, so that the other followers are still checked. If any replica ' +
         'may stay behind by design, declare false.',
     });

@@ -31,6 +31,12 @@ const adviseOnDuplicates = (hello: HelloAnswer): string =>
       `${new Terms(hello).declare('links', '{"once": true}')}. ` +
       'TCP does not rule it out if a node resends a message, such as after reconnecting.';
 
+const adviseOnSettings = (hello: HelloAnswer): string =>
+  new Terms(hello).isProgram
+    ? 'If the program batches entries or takes snapshots, also test it with small values for those settings.'
+    : 'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
+      'small values among the choices: see docs/guides/fault-injection.md#vary-the-settings.';
+
 const ROLE_OUTAGE_ADVICE =
   'An outage may also cut off half of the leaders, learners and clients. If the design needs one of ' +
   'them, such as a distinguished learner, give no other node its role in "nodeRoles". ' +
@@ -190,10 +196,7 @@ function suggestNextSteps(
     harness.reached.settings ||
     isStore(hello)
       ? []
-      : [
-          'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
-            'small values among the choices: see docs/guides/fault-injection.md#vary-the-settings.',
-        ]),
+      : [adviseOnSettings(hello)]),
     // Raising the delay bound adds nothing until the schedules within it are used up.
     `To test more schedules, raise --random-runs or ${results.coverage.systematicResult?.completedDelayBound === harness.options.departures ? '--delay-bound' : '--max-schedules'}, or change --seed.`,
   ];

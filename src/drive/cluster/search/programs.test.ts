@@ -27,6 +27,7 @@ function program(habits: Habits): NodeModule {
   const module = reportingOnlyDecisions(nodeModule(bug));
   return {
     ...module,
+    implementation: { name: 'program', language: 'Python' },
     capabilities: { timers: true, crash: true, sockets: true, ...caps },
     ...(caps?.mayStoreNothing && { disks: 'folders' }),
     async createNode(init) {
