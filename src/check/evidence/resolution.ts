@@ -8,6 +8,9 @@
  * finding, but never a correct run into a violation. An excuse grants a pass, however, so the
  * caller must withdraw one that logged lines refute. Tested against a brute-force oracle in
  * properties.slow.test.ts.
+ *
+ * The examples are the first events of totally ordered traces of three nodes, in the notation of
+ * trace-generator/notation.ts: `n1 accept 3 x slot=2` proposes x in ballot 3.
  */
 
 import type { TracedEvent } from '../../trace/trace.js';
@@ -133,43 +136,92 @@ function resolveByUnseenCut(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
-  const { start } = spots;
-  // Nothing shows that a logged election is the first, and a missing prepare harms nobody.
-  const needsPrepare = alternatives.every(({ kind }) => kind === 'prepare');
-  if (needsPrepare && spots.since === undefined)
+  if (lacksOnlyPrepare(alternatives, spots))
     return resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true));
-  const seemsCut = spots.since !== undefined || start.lacksElection;
-  const freshStarts = [...spots.survey.nodes.values()].filter((node) => node.start.isFresh);
-  const precedesElection = ({ ballot }: MissingEvents): boolean =>
-    freshStarts.length > 0 &&
-    freshStarts.every((node) => isLower(ballot, node.start.firstAcceptorBallot, spots));
-  const mayPrecede = (missingEvents: MissingEvents, node: string): boolean => {
-    const { kind, ballot, slot = Infinity } = missingEvents;
-    if (kind === 'propose')
-      return seemsCut || (slot < Infinity && spots.mayHaveBeenInProgress(slot, node, ballot));
-    const isNew = spots.isTotalOrder && spots.survey.traceStart.newNodes.has(node);
-    if (isNew && start.showsFirstElection) return false;
-    if (!PHASE_1_KINDS.has(kind))
-      return start.showsFirstElection
-        ? precedesElection(missingEvents) ||
-            isLower(ballot, spots.startOf(node).firstEvents?.firstBallot, spots)
-        : slot <= HIGHEST_INITIAL_NUMBER;
-    return (
-      !startsInLowerBallot(missingEvents, node, spots) &&
-      start.logStarts.some((each) => isAtMost(ballot, each.highestOpeningBallot, spots))
-    );
-  };
-  const resolve = (missingEvents: MissingEvents): Resolution | undefined => {
-    const candidates = missingEvents.candidates.filter(({ node }) =>
-      mayPrecede(missingEvents, node),
-    );
-    // `since: 1` vouches for the slots, but not for the elections that lead up to them.
-    const mayRepeatPhase1 = spots.since !== undefined && PHASE_1_KINDS.has(missingEvents.kind);
-    const allowsResends =
-      mayRepeatPhase1 || !start.showsFirstElection || precedesElection(missingEvents);
-    return placeInBlindSpots({ ...missingEvents, candidates }, spots, allowsResends);
-  };
-  return resolveFirst(alternatives, resolve);
+  return resolveFirst(alternatives, (each) => {
+    const candidates = each.candidates.filter(({ node }) => mayPrecedeUnseenCut(each, node, spots));
+    return placeInBlindSpots({ ...each, candidates }, spots, mayResendAfterUnseenCut(each, spots));
+  });
+}
+
+/**
+ * Nothing shows that a logged election is the first, and a missing prepare harms nobody. If slot 1
+ * is decided in ballot 1, a later `n2 promise 2 1:x, n3 promise 2` may answer a prepare that
+ * precedes the trace.
+ */
+const lacksOnlyPrepare = (alternatives: readonly MissingEvents[], spots: BlindSpots): boolean =>
+  alternatives.every(({ kind }) => kind === 'prepare') && spots.since === undefined;
+
+function mayPrecedeUnseenCut(missing: MissingEvents, node: string, spots: BlindSpots): boolean {
+  if (missing.kind === 'propose') return mayBeWaitingRequest(missing, node, spots);
+  if (startsUpInTrace(node, spots)) return false;
+  if (PHASE_1_KINDS.has(missing.kind)) return mayBeInOpeningElection(missing, node, spots);
+  return spots.start.showsFirstElection
+    ? isInEarlierBallot(missing, node, spots)
+    : isInFirstSlot(missing);
+}
+
+/**
+ * Clients may be ahead of the nodes. In `n1 prepare 1, ..., n1 accept 1 x slot=1`, the request for
+ * x may precede the election. Beyond the opening's slots, that needs another sign of a cut.
+ */
+function mayBeWaitingRequest(
+  { ballot, slot = Infinity }: MissingEvents,
+  node: string,
+  spots: BlindSpots,
+): boolean {
+  const seemsCut = spots.since !== undefined || spots.start.lacksElection;
+  return seemsCut || (slot < Infinity && spots.mayHaveBeenInProgress(slot, node, ballot));
+}
+
+/**
+ * In `n2 restart, n1 prepare 1`, n2 starts without state before the first election: it has no past.
+ */
+const startsUpInTrace = (node: string, { isTotalOrder, survey, start }: BlindSpots): boolean =>
+  isTotalOrder && survey.traceStart.newNodes.has(node) && start.showsFirstElection;
+
+/**
+ * The cut may lie within the election of a ballot that the opening reaches. If prepares are not
+ * logged, `n1 promise 1, n1 accept 1 x, n2 promise 2, n2 accept 2 y` may lack n3's promise of
+ * ballot 2.
+ */
+const mayBeInOpeningElection = (missing: MissingEvents, node: string, spots: BlindSpots): boolean =>
+  !startsInLowerBallot(missing, node, spots) &&
+  spots.start.logStarts.some((each) => isAtMost(missing.ballot, each.highestOpeningBallot, spots));
+
+/**
+ * A proposal or vote precedes a logged first election only in a lower ballot. In `n1 prepare 3,
+ * n1 promise 3, n2 promise 3, n3 promise 3 2:x`, the vote that n3 reports may precede the trace.
+ */
+const isInEarlierBallot = (missing: MissingEvents, node: string, spots: BlindSpots): boolean =>
+  precedesElection(missing, spots) ||
+  isLower(missing.ballot, spots.startOf(node).firstEvents?.firstBallot, spots);
+
+/** Returns true if some nodes begin without a vote, and all of them in a higher ballot. */
+function precedesElection({ ballot }: MissingEvents, spots: BlindSpots): boolean {
+  const freshNodes = [...spots.survey.nodes.values()].filter(({ start }) => start.isFresh);
+  return (
+    freshNodes.length > 0 &&
+    freshNodes.every(({ start }) => isLower(ballot, start.firstAcceptorBallot, spots))
+  );
+}
+
+/**
+ * Without a first election, the cut may lie within the first slot. If phase 1 is not logged,
+ * `n1 accept 1 x slot=1, n1 decided x slot=1` may lack its votes, but the same in slot 2 may not.
+ */
+const isInFirstSlot = ({ slot = Infinity }: MissingEvents): boolean =>
+  slot <= HIGHEST_INITIAL_NUMBER;
+
+/**
+ * What follows a logged first election is a first copy. In `n3 prepare 1, n1 prepare 2,
+ * n1 promise 2, n1 accept 2 x, n2 promise 2`, the promise of n2 is therefore too late, and no
+ * resend.
+ */
+function mayResendAfterUnseenCut(missing: MissingEvents, spots: BlindSpots): boolean {
+  // `since: 1` vouches for the slots, but not for the elections that lead up to them.
+  const mayRepeatPhase1 = spots.since !== undefined && PHASE_1_KINDS.has(missing.kind);
+  return mayRepeatPhase1 || !spots.start.showsFirstElection || precedesElection(missing, spots);
 }
 
 function resolveByMidRunStart(
@@ -313,38 +365,79 @@ function findBlindSpots(
   ];
 }
 
+/** Returns true if the missing event may precede the candidate's first logged event. */
 function fitsBeforeStart(
-  missingEvents: MissingEvents,
+  missing: MissingEvents,
   candidate: CandidateNode,
   spots: BlindSpots,
   allowsResends: boolean,
 ): boolean {
-  const { kind, after, slot, ballot } = missingEvents;
+  const { kind, after } = missing;
   const { node, isLoggedLater = false } = candidate;
-  const hasSlots = spots.unit === 'slot';
-  const { hadNeverVoted = false, opening } = spots.survey.nodes.get(node)?.start ?? {};
   if (!candidate.fitsBeforeStart || spots.startOf(node).kind === 'whole') return false;
-  if (kind === 'accepted' && hasSlots && hadNeverVoted && !spots.start.mayFollowTrim) return false;
-  const earlyBallot = startsInLowerBallot(missingEvents, node, spots) ? undefined : ballot;
-  const isInProgress =
-    !hasSlots || slot === undefined || spots.mayHaveBeenInProgress(slot, node, earlyBallot);
+  if (isDeniedVote(missing, node, spots)) return false;
+  const isInProgress = wasInProgress(missing, node, spots);
 
+  // If its cause or a later copy is logged, it precedes the start only if that event is a resend.
   const followsCause = after !== undefined && (spots.isTotalOrder || after.event.at === node);
-  if (!followsCause && !isLoggedLater) {
-    if (isInProgress || kind === 'propose') return true;
-    // Phase 1 covers every later slot, but a node that has gone through it begins no lower ballot.
-    return PHASE_1_KINDS.has(kind) && !(opening?.isOver && isLower(opening.ballot, ballot, spots));
-  }
+  if (!followsCause && !isLoggedLater)
+    return isInProgress || kind === 'propose' || mayBeInEarlierElection(missing, node, spots);
   if (!allowsResends) return false;
-  if (followsCause && (!isLeaderMessage(after) || startsInLowerBallot(missingEvents, node, spots)))
-    return false;
+  if (followsCause && !mayAnswerFirstCopy(missing, node, spots)) return false;
   const sender = followsCause ? after.event.at : node;
   return (
-    isEarly(missingEvents, node, spots) ||
-    wasRunningAtStart(missingEvents, sender, spots) ||
-    (isInProgress && !beginsInTrace(missingEvents, sender, spots))
+    isEarly(missing, node, spots) ||
+    wasRunningAtStart(missing, sender, spots) ||
+    (isInProgress && !beginsInTrace(missing, sender, spots))
   );
 }
+
+/**
+ * An empty first promise denies every earlier vote of its node, unless it may follow a trim. In
+ * `n1 accepted 1 x slot=68, n1 prepare 3, n2 promise 3, n1 decided x slot=68`, the missing vote may
+ * be that of n3, but not that of n2.
+ */
+const isDeniedVote = ({ kind }: MissingEvents, node: string, spots: BlindSpots): boolean =>
+  kind === 'accepted' &&
+  spots.unit === 'slot' &&
+  spots.survey.nodes.get(node)?.start.hadNeverVoted === true &&
+  !spots.start.mayFollowTrim;
+
+/**
+ * Returns false if the missing event's slot must have begun after the start. A trace that begins
+ * `n1 decided x slot=68` may lack the votes in slot 68, but not those in slot 90, many rounds
+ * later.
+ */
+function wasInProgress(missing: MissingEvents, node: string, spots: BlindSpots): boolean {
+  const { slot, ballot } = missing;
+  const earlyBallot = startsInLowerBallot(missing, node, spots) ? undefined : ballot;
+  return (
+    spots.unit !== 'slot' ||
+    slot === undefined ||
+    spots.mayHaveBeenInProgress(slot, node, earlyBallot)
+  );
+}
+
+/**
+ * Phase 1 covers every later slot, but a node that has gone through it begins no lower ballot. If
+ * n1 leads ballot 3 from slot 69 on, `n1 accept 3 x slot=90` may rest on a prepare that precedes
+ * the trace, but `n1 accept 4 x slot=90` may not.
+ */
+function mayBeInEarlierElection(
+  { kind, ballot }: MissingEvents,
+  node: string,
+  spots: BlindSpots,
+): boolean {
+  const opening = spots.survey.nodes.get(node)?.start.opening;
+  return PHASE_1_KINDS.has(kind) && !(opening?.isOver && isLower(opening.ballot, ballot, spots));
+}
+
+/**
+ * A leader resends its messages. In `n1 accept 3 x slot=68, n1 decided x slot=68`, n2 may have
+ * voted for an earlier copy of the proposal, unless its first reply is in a lower ballot.
+ */
+const mayAnswerFirstCopy = (missing: MissingEvents, node: string, spots: BlindSpots): boolean =>
+  isLeaderMessage(missing.after) && !startsInLowerBallot(missing, node, spots);
 
 type OptionalBallot = BallotToken | undefined;
 
