@@ -23,14 +23,26 @@ final class Connection extends Stream {
 
   private final Runner runner;
   private final List<byte[]> unsent = new ArrayList<>();
+
+  /** The sent parts from number `acknowledgedCount` on. Each end numbers its own from 0. */
   private final List<Part> unacknowledged = new ArrayList<>();
+
+  /** The peer's parts that wait for a missing one, by number. All lie above `receivedCount`. */
   private final Map<Long, List<String>> early = new HashMap<>();
+
   private final Labeller labeller = new Labeller();
   private String unsentEnding = OPEN;
   private List<String> unsentStack = List.of();
+
+  /** The highest `ack` from the peer, which is at most the peer's `reportedCount`. */
   private long acknowledgedCount;
+
+  /** How many of the peer's parts were passed to the stream, in order and each once. */
   private long receivedCount;
+
+  /** The `ack` of the latest message to the peer, which is at most `receivedCount`. */
   private long reportedCount;
+
   private int retryCount;
 
   /** How many of the step's operations on files precede what is unsent. */

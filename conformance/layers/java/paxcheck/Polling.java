@@ -12,11 +12,19 @@ final class Polling {
   private static final long MAX_CLOCK_PAUSE_MS = 500;
   private static final long NEVER = -1;
 
+  /** The thread waits in {@link #countRound}. That causes no reset, and counts as no progress. */
   boolean isPaused;
+
+  /** The thread has read the clock since its last pause ended. A reset does not clear this. */
   boolean hasReadClock;
 
+  /** The rounds until the next pause. It is positive unless `isPaused`. */
   private int roundsLeft = FIRST_ROUNDS;
+
+  /** When the first pause since the last reset began. It is NEVER exactly if `dueMs` is. */
   private long sinceMs = NEVER;
+
+  /** When a pause ends without progress, after `sinceMs`. It moves on only once it has passed. */
   private long dueMs = NEVER;
 
   /** Call it when the thread waits by itself. */
