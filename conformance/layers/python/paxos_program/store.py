@@ -5,18 +5,15 @@ from __future__ import annotations
 import traceback
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from paxos_host import HostLimit, Json, Request, Unsupported
 
 from . import console
+from .node import Node
 from .request_queue import end_of_patience, rests_until
 from .scheduler import scheduler
 from .scripts import ScriptError
 from .tracebacks import is_adapter
-
-if TYPE_CHECKING:
-    from .node import Node
 
 # A node with so many unanswered operations gets another only once the client's
 # patience ends.
