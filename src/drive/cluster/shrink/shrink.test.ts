@@ -167,21 +167,65 @@ test('the steps of a chain of messages do not each cost a trial', async () => {
   expect(shrunk.runCount).toBeLessThan(10);
 });
 
+test('the messages of a link go together, if the failure needs all or none', async () => {
+  // n2 decides its request and sends six messages. n1 decides its own at the sixth tick, unless it
+  // has received only some of them.
+  const messages = ['a', 'b', 'c', 'd', 'e', 'f'].map((kind) => ({ kind }));
+  const harness = await createThreeNodeHarness({
+    disks: 'names',
+    createNode: ({ node }) => {
+      let [ticks, received, value]: [number, number, unknown] = [0, 0, undefined];
+      const timers = [{ id: 'tick' }];
+      return {
+        propose(request) {
+          value = request;
+          const out = messages.map((message) => ({ to: 'n1', message }));
+          return node === 'n1' ? { timers } : { out, events: [{ kind: 'decided', value }] };
+        },
+        deliver: () => void received++,
+        fire: () =>
+          ++ticks === 6 && received % 6 === 0
+            ? { events: [{ kind: 'decided', value }] }
+            : { timers },
+      };
+    },
+  });
+  const tick: NodeAction = { do: 'fire', node: 'n1', timer: 'tick' };
+  const run = await harness.run(
+    [
+      { do: 'propose', node: 'n1', value: 'x' },
+      { do: 'propose', node: 'n2', value: 'y' },
+      ...messages.flatMap((message): NodeAction[] => [
+        { do: 'deliver', from: 'n2', to: 'n1', message },
+        tick,
+      ]),
+    ],
+    'consensus',
+  );
+  const target = targetFor({ failureKind: 'consensus', run });
+  const budget = new UserShrinkBudget({ ...harness.options, shrinkRuns: 8 }, () => {});
+  const shrunk = await shrinkSchedule(harness, run, target, budget);
+  expect(shrunk.run.actions.slice(2)).toEqual(Array(6).fill(tick));
+});
+
 test('a history ends with its failure, wherever shrinking stops', async () => {
-  // A node answers from its own copy, which a write reaches later.
+  // A node answers from its own copy, which a write reaches later. No write returns before x, so
+  // only the delivery of x can go. The first read is then stale too.
   const harness = await createThreeNodeHarness({
     profiles: ['register'],
     complete: ['returned'],
     disks: 'names',
     createNode: () => {
       let copy: unknown = null;
+      let hasWrittenX = false;
       return {
         deliver: (value) => void (copy = value),
         propose(value, operation) {
           const { does, op } = operation!;
-          return does === 'read'
-            ? { events: [{ kind: 'returned', op, value: copy }] }
-            : { out: [{ to: 'n2', message: value }], events: [{ kind: 'returned', op }] };
+          if (does === 'read') return { events: [{ kind: 'returned', op, value: copy }] };
+          hasWrittenX ||= value === 'x';
+          if (!hasWrittenX) return undefined;
+          return { out: [{ to: 'n2', message: value }], events: [{ kind: 'returned', op }] };
         },
       };
     },

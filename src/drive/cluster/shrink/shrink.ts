@@ -310,7 +310,7 @@ class Shrinker {
     this.costAfterDeadEnds = this.cost;
   }
 
-  /** The ticks of a timeout, or the replies to a broadcast, may go together although each is needed. */
+  /** The steps of a group may go together, although none can go alone. */
   private async removeGroups(groups: readonly (readonly number[])[]): Promise<void> {
     for (const ids of groups)
       await this.trySteps(
