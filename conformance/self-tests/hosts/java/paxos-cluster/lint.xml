@@ -7,7 +7,7 @@
 
   <build>
     <plugins>
-      <!-- Checkstyle and google-java-format are the newest releases that run on Java 17. -->
+      <!-- Later releases of google-java-format would reformat the host, which users have copied. -->
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
@@ -31,7 +31,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <version>1.30.0</version>
             </googleJavaFormat>
           </java>
         </configuration>
