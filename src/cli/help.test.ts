@@ -54,6 +54,20 @@ it('paxcheck --help lists every command under a purpose, in 40 lines', async () 
   for (const name of Object.keys(COMMANDS)) expect(text).toMatch(new RegExp(`^  ${name} `, 'm'));
 });
 
+it.each(['traces', 'explore'])(
+  'paxcheck %s --help sends an implementation to the vectors',
+  async (name) => {
+    const text = helpOf(await load(name), '--help').replaceAll(/\s+/g, ' ');
+    expect(text).toContain(
+      'An implementation replays vectors instead: see "paxcheck init --vectors"',
+    );
+  },
+);
+
+it('paxcheck init --help names the page that compares the tests', async () => {
+  expect(helpOf(await load('init'), '--help')).toContain('docs/guides/choose-a-test.md');
+});
+
 describe('paxcheck drive --help-all', () => {
   async function flagsUnder(heading: string): Promise<string[]> {
     const sections = helpOf(await load('drive'), '--help-all').split('\n\n');

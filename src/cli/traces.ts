@@ -73,7 +73,7 @@ export const tracesCommand = () =>
   withHelp(
     new Command('traces')
       .description(
-        'Generate valid and invalid example traces, for testing other trace checkers. To test an implementation of Paxos, use the test vectors of "paxcheck vectors".',
+        'Generate valid and invalid example traces, for testing other trace checkers. An implementation replays vectors instead: see "paxcheck init --vectors".',
       )
       .requiredOption('-o, --out <folder>', 'Write the traces to this folder')
       .option('--json', 'Print the result as one JSON object'),

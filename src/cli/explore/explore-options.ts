@@ -63,8 +63,6 @@ const HELP: HelpPage = {
       "a log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
     'In built-in models, the safety properties are checked even with --invariant. The search stops at ' +
       'the first safety violation, unless you pass --continue. Every invariant of a module counts as one.',
-    '--save-trace writes one run of the model. To test an implementation against the model, use ' +
-      'the test vectors of "paxcheck vectors".',
     'Symmetry reduction merges states that differ only in the names of acceptors or values. ' +
       'State counts and depths match those of TLC.',
   ],
@@ -201,8 +199,11 @@ export const defineExploreCommand = () =>
         integerParser(1, 1_000_000),
       )
       .option('--seed <s>', 'Seed the random runs (default: 1)', integerParser(0, 4_294_967_295))
-      .option('--save-trace <file>', 'Write the counterexample as a trace')
-      .option('--open', 'Step through the counterexample or witness in the browser')
+      .option(
+        '--save-trace <file>',
+        'Write the counterexample as a trace. An implementation replays vectors instead: see "paxcheck init --vectors"',
+      )
+      .option('--open', 'Step through the counterexample or witness in a browser')
       .option('--strict', 'Also exit with 1 for the verdict "deviates"')
       .option('--verbose', "Show search statistics, every property, and a module's witnesses")
       .option('--json', 'Print the result as one JSON object'),

@@ -33,13 +33,15 @@ import {
   type WrittenFiles,
 } from './write-files.js';
 
+const CHOICE_ADVICE = "To compare the kinds of test, read paxcheck's docs/guides/choose-a-test.md.";
+
 const HELP: HelpPage = {
   examples: [
-    ['Test an acceptor class', 'paxcheck init --template acceptor'],
-    ['Test a node whose network and timers you can replace', 'paxcheck init --template cluster'],
+    ["Replay the model's JSON traces in your unit tests", 'paxcheck init --vectors'],
     ['Test a Python, Go, Java or Node program as it is', 'paxcheck init --template program'],
-    ['Test a leader or learner, or any role without Node', 'paxcheck init --vectors'],
     ['Check the promises and votes that your tests log', 'paxcheck init'],
+    ['Test a node whose network and timers you can replace', 'paxcheck init --template cluster'],
+    ['Test an acceptor class', 'paxcheck init --template acceptor'],
     ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -74,7 +76,7 @@ export const initCommand = () =>
   withHelp(
     new Command('init')
       .description(
-        'Add a test of an acceptor, a cluster or a program to your project, or test vectors, or a trace logger. Each comes with sample code and a CI job. Existing files are never changed.',
+        `Add a test to your project, with sample code and a CI job. Existing files are never changed. ${CHOICE_ADVICE}`,
       )
       .option('--vectors', 'Same as --template vectors')
       .option('--module <file>', 'With --vectors, generate them from your own node model')
@@ -124,9 +126,13 @@ export const initCommand = () =>
     const result = await (kind === 'vectors'
       ? initVectors(options, !json)
       : initProject({ ...options, what: kind }, !json));
-    if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
-    else if (result.what === 'vectors') printVectorsResult(result);
+    if (json) {
+      print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
+      return;
+    }
+    if (result.what === 'vectors') printVectorsResult(result);
     else printResult(result);
+    print(`\n${CHOICE_ADVICE}`);
   });
 
 interface InitOptions {

@@ -32,6 +32,7 @@ test('writes the vectors, an adapter for the groups that send, and a CI job', ()
   expect(stdout).toContain('The test fails until service/paxosvectors/adapter.go calls');
   expect(stdout).toMatch(/ --module .my model\.mts. --param \S+=true\S? --out paxos-vectors\n/);
   expect(stdout).not.toContain('example');
+  expect(stdout).toMatch(/docs\/guides\/choose-a-test\.md\.\n$/);
   expect(read('service/paxosvectors/adapter.go').match(/"\w+"(?=: startNode)/g)).toEqual([
     '"proposers"',
     '"acceptors"',
