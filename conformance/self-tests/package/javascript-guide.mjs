@@ -1,7 +1,7 @@
 // Runs each recipe of docs/guides/javascript.md against the packed package. It must pass as printed,
 // and fail with the right report once a fault is planted.
 //
-// A block that starts with a file name in a comment is that file, a `diff` block edits the wrapper,
+// A block that starts with a file name in a comment is that file, a `diff` block edits the adapter,
 // and a `bash` block is the recipe's command.
 
 import assert from 'node:assert/strict';
@@ -54,9 +54,9 @@ const MISSING_FIELD = {
 
 /** `type` is that of the project's package.json. */
 const RECIPES = [
-  { heading: 'Wrap your class', type: 'module', faults: [IGNORED_PROMISE] },
+  { heading: 'Write an adapter', type: 'module', faults: [IGNORED_PROMISE] },
   {
-    heading: 'Wrap a TypeScript class',
+    heading: 'Test a TypeScript class',
     type: 'commonjs',
     isTypeScript: true,
     faults: [{ ...IGNORED_PROMISE, file: 'acceptor.ts' }],
@@ -126,7 +126,7 @@ function createProject({ type, isTypeScript }, modules) {
   for (const [, text, name] of guide.matchAll(/^```\w+\n(\/\/ (\S+)\n[^]*?)^```$/gm))
     writeFileSync(join(folder, name), text);
   if (isTypeScript) {
-    renameSync(join(folder, 'wrapper.mjs'), join(folder, 'wrapper.ts'));
+    renameSync(join(folder, 'adapter.mjs'), join(folder, 'adapter.ts'));
     renameSync(join(folder, 'acceptor.js'), join(folder, 'acceptor.ts'));
     // Node cannot run a parameter property by itself, so paxcheck must compile the class.
     applyDiff(
@@ -146,7 +146,7 @@ function testRecipe(recipe, modules) {
   const { heading, faults } = recipe;
   const section = sections.get(heading);
   const shell = new UserShell(createProject(recipe, modules));
-  for (const diff of blocksOf(section, 'diff')) applyDiff(join(shell.folder, 'wrapper.mjs'), diff);
+  for (const diff of blocksOf(section, 'diff')) applyDiff(join(shell.folder, 'adapter.mjs'), diff);
   const command = blocksOf(section, 'bash').join('');
   shell.run(command);
   for (const { file, diff, report } of faults) {

@@ -30,8 +30,6 @@ const EXAMPLE_NAMES = [
   'tests/paxos_vectors/paxos_example.py',
   'validate.cjs',
   'variant.ts',
-  'wrapper.mjs',
-  'wrapper.ts',
   'x.ts',
 ];
 
