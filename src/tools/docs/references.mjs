@@ -27,6 +27,7 @@ const EXAMPLE_NAMES = [
   'src/store.ts',
   'test_failover.py',
   'test_paxos_program.py',
+  'tests/paxos_vectors/paxos_adapter.py',
   'tests/paxos_vectors/paxos_example.py',
   'validate.cjs',
   'variant.ts',
