@@ -6,9 +6,9 @@ import { readHost } from './host-files.js';
 
 /** Each host's version and digest in the last release. */
 const RELEASED: [language: string, version: number, digest: string][] = [
-  ['go', 10, 'ba1162087dc1'],
+  ['go', 11, 'c9cc52433093'],
   ['java', 9, 'c146b4b23395'],
-  ['javascript', 9, '5b97e239bb28'],
+  ['javascript', 10, 'd0d7fbefe293'],
   ['python', 9, '502977bbb7ee'],
   ['rust', 9, 'dad145bf052b'],
 ];
