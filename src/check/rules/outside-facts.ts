@@ -16,6 +16,8 @@ interface OutsideFacts {
   readonly leadersOf?: (token: BallotToken) => readonly string[];
   /** True if the trace may lack the decisions and promises from which its nodes took entries. */
   readonly assumesSources?: boolean;
+  /** The acceptors that have no events in any slot, although they may have run. */
+  readonly absentAcceptors?: readonly string[];
 }
 
 /** A symbol survives copies of a header, but cannot come from a file. */

@@ -415,6 +415,30 @@ describe('an entry that a promise reports [promise-kept]', () => {
       'promise-kept',
       'inconclusive',
     ]));
+
+  describe.each([[[]], [['accept']]])('in a file that is checked alone, without %j', (omitted) => {
+    const perNode = async (run: string[], trust: Trust = 'log') =>
+      (await byOrder(run, omitted, trust)).at(-1);
+
+    it('is unresolved, because an absent peer may have reported it', async () =>
+      expect(await perNode([...CAMPAIGN, ENTRY])).toBe('inconclusive'));
+
+    it('is a violation if the node does not campaign', async () =>
+      expect(await perNode(['n1 promise 3', ENTRY])).toBe('promise-kept'));
+
+    it('is a violation if it replaces a higher vote', async () =>
+      expect(await perNode(['n1 accepted 2 y', 'n1 prepare 3', 'n1 promise 3 2:y', ENTRY])).toBe(
+        'promise-kept',
+      ));
+
+    it('is a violation if the peers report no such vote', async () =>
+      expect(await perNode([...CAMPAIGN, 'n2 promise 3', 'n3 promise 3', ENTRY])).toBe(
+        'promise-kept',
+      ));
+
+    it('is a violation if the peers are known to be idle', async () =>
+      expect(await perNode([...CAMPAIGN, ENTRY], 'harness')).toBe('promise-kept'));
+  });
 });
 
 describe('a stored entry in a longer history', () => {

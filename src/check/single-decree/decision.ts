@@ -60,12 +60,19 @@ const MAX_OPEN_STEPS = 20_000;
  */
 export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
   const options = { explorations: createImpactBudget(overrides.limits), ...overrides };
-  const analysis = readClosedThenOpen(trace, options);
   const { spots, slot } = options.visibility ?? {};
+  const analysis = readClosedThenOpen(withAbsentAcceptors(trace, options), options);
   if (spots === undefined || slot === undefined) return analysis;
   return allowingUnloggedTrims(analysis, spots, (lenientTrace) =>
     readClosedThenOpen(lenientTrace, { ...options, explorations: { left: 0 } }),
   );
+}
+
+function withAbsentAcceptors(trace: Trace, { visibility }: DecisionOptions): Trace {
+  const { spots } = visibility ?? {};
+  const absentAcceptors = spots?.survey.acceptors.filter((node) => spots.isAbsent(node)) ?? [];
+  if (absentAcceptors.length === 0) return trace;
+  return { ...trace, header: withOutsideFacts(trace.header, { absentAcceptors }) };
 }
 
 function readClosedThenOpen(trace: Trace, options: DecisionOptions): Analysis {
