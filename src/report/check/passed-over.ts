@@ -15,6 +15,10 @@ const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: 
   'no-claim': ['either outcome is allowed'],
   'no-request': ['no single request matches', 'log "op" on each request and its answer'],
   'no-start': ['the start of the read is not logged', 'log a "read" without "upto" at the start'],
+  'repeated-op': [
+    'the read is stale unless it is a retry of the earlier one with its "op"',
+    'give each new read its own "op"',
+  ],
   'no-chosen-value': [
     "the slot's chosen value is not logged",
     'log votes or decisions with values',
