@@ -23,6 +23,7 @@ import { type RecordSource, afterCollectingJoins, matchLogs } from './record-ord
 import { type LogRecord, readRecords } from './records.js';
 import { type MemoryLimits, NO_MEMORY_LIMITS } from './storage/memory-limits.js';
 import { readInTimeOrder } from './time-order.js';
+import type { StepBackLookup } from './timeline/plan.js';
 import type { Survey } from './timeline/survey.js';
 import { TraceCollector } from './trace-collector.js';
 import { mappedTraceLines } from './trace-lines.js';
@@ -63,11 +64,14 @@ export const mapLogs = (
   onRecord?: RecordListener,
 ): Promise<MappingResult> =>
   // Only the first reading has a survey, and the listener must see each record once.
-  readInTimeOrder(logs, (files, survey) => mapAsGiven(map, files, survey, survey && onRecord));
+  readInTimeOrder(logs, (files, stepBackIn, survey) =>
+    mapAsGiven(map, files, stepBackIn, survey, survey && onRecord),
+  );
 
 async function mapAsGiven(
   map: LogMap,
   logs: AsyncIterable<LogFile>,
+  stepBackIn: StepBackLookup,
   survey: Survey | undefined,
   onRecord: RecordListener | undefined,
 ): Promise<MappingResult> {
@@ -83,7 +87,7 @@ async function mapAsGiven(
       if (trace === undefined) traces.set(key, [...events]);
       else trace.push(...events);
     });
-  const pass: MappingPass = new MappingPass(map, (key, entry) => {
+  const pass: MappingPass = new MappingPass(map, stepBackIn, (key, entry) => {
     if (!collectors.has(key)) collectors.set(key, createCollector(key));
     collectors.get(key)!.add(entry);
   });

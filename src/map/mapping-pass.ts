@@ -12,6 +12,8 @@ import { type Membership, MembershipTracker } from './members.js';
 import type { LogRecord } from './records.js';
 import { RoleTracker } from './roles.js';
 import type { LineRange } from './timeline/copies.js';
+import type { StepBack } from './timeline/misplaced.js';
+import type { StepBackLookup } from './timeline/plan.js';
 import type { ReadFile, TraceCollector, TraceEntry } from './trace-collector.js';
 
 export interface LogFile extends LogFileName {
@@ -51,6 +53,10 @@ const PER_NODE_LIMITATION =
 const FILE_ORDER_LIMITATION =
   'A node has several log files whose timestamps overlap or are missing. They were read one after another, so supply each line once, oldest first.';
 
+const describeStepBack = ({ file, line, previousLine, seconds }: StepBack): string =>
+  `It takes a node's lines in file order, but ${file}:${line} is dated ${seconds} s before line ${previousLine}. ` +
+  'Unless the clock was set back, sort the lines by time and check again.';
+
 export class MappingPass {
   events = 0;
   /** The log files opened so far. */
@@ -82,6 +88,7 @@ export class MappingPass {
   /** `sink` receives each entry with its trace's key, in the order of the log files. */
   constructor(
     private readonly map: LogMap,
+    private readonly stepBackIn: StepBackLookup,
     private readonly sink: (key: string, entry: TraceEntry) => void,
   ) {
     if (map.lines.some(({ members }) => members !== undefined))
@@ -163,6 +170,7 @@ export class MappingPass {
     for (const [reason, count] of unreadableCountByReason) increment(counts, reason, count);
     const firstUnreadable = collector.firstUnreadablePlace ?? this.firstPlaceWithoutTrace;
     const fileOrder = orderFiles(source, this.logFiles, collector);
+    const stepBack = this.stepBackIn(key);
     const hasLostOrder = source.header.order === 'total' && fileOrder.order !== 'total';
     return {
       ...fileOrder,
@@ -185,6 +193,7 @@ export class MappingPass {
           ...(hasLostOrder ? [PER_NODE_LIMITATION] : []),
           ...(fileOrder.isGuessed ? [FILE_ORDER_LIMITATION] : []),
         ],
+        ...(stepBack && { stepBack: describeStepBack(stepBack) }),
         neverLogged: ESSENTIAL_KINDS.filter(
           (kind) => source.header.complete?.includes(kind) === true && !this.loggedKinds.has(kind),
         ),

@@ -17,6 +17,7 @@ import { Sorter } from './storage/sorter.js';
 import { type StoredPart, StoredTrace } from './stored-trace.js';
 import { requiredLiterals } from './syntax/literals.js';
 import { readInTimeOrder } from './time-order.js';
+import type { StepBackLookup } from './timeline/plan.js';
 import type { Survey } from './timeline/survey.js';
 import type { TraceEntry } from './trace-collector.js';
 
@@ -40,16 +41,19 @@ export const storeLogs = (
   logs: AsyncIterable<LogFile>,
   limits: MemoryLimits = DEFAULT_MEMORY_LIMITS,
 ): Promise<StoredLogs> =>
-  readInTimeOrder(logs, (files, survey) => storeAsGiven(map, files, limits, survey));
+  readInTimeOrder(logs, (files, stepBackIn, survey) =>
+    storeAsGiven(map, files, limits, stepBackIn, survey),
+  );
 
 async function storeAsGiven(
   map: LogMap,
   logs: AsyncIterable<LogFile>,
   limits: MemoryLimits,
+  stepBackIn: StepBackLookup,
   survey: Survey | undefined,
 ): Promise<StoredLogs> {
   let recordCount = 0;
-  const pass: MappingPass = new MappingPass(map, (key, entry) => {
+  const pass: MappingPass = new MappingPass(map, stepBackIn, (key, entry) => {
     if (onlyTrace === undefined) entriesByTrace.add(key, entry);
     else onlyTrace.add(entry);
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { provenanceOf } from '../trace/provenance.js';
 import { readMap } from './map-file.js';
-import { type LogTexts, tracesOf } from './testing/check-logs.js';
+import { type LogTexts, checkLogs, tracesOf } from './testing/check-logs.js';
 
-const MAP = readMap(
-  `format: paxcheck-map
+const MAP_TEXT = `format: paxcheck-map
 version: 1
 header: { profile: multi }
 prefix: ' %{word:at}: '
@@ -11,9 +11,8 @@ scope: [at]
 lines:
   - match: 'ballot %{int:ballot}'
   - { match: 'vote %{int:slot}', events: [{ kind: accepted, ballot: '{ballot}', slot: '{slot}' }] }
-  - { match: 'learn %{int:slot}', events: [{ kind: decided, slot: '{slot}', value: x }] }`,
-  'test',
-);
+  - { match: 'learn %{int:slot}', events: [{ kind: decided, slot: '{slot}', value: x }] }`;
+const MAP = readMap(MAP_TEXT, 'test');
 
 /** Writes a log file. `7@20` means that the node learns slot 7 in second 20. */
 const logOf = (steps: string, node = 'a'): string =>
@@ -75,6 +74,46 @@ describe('one log file', () => {
     const log = logOf(slots.map((slot) => `${slot}@${slot}`).join(' '));
     expect(await read({ log: log + log })).toBe(slots.join(' '));
   });
+});
+
+describe('a tolerated step back in time', () => {
+  const stepsBackIn = async (logs: LogTexts, map = MAP): Promise<string[]> =>
+    (await tracesOf(map, logs)).map(({ header }) => provenanceOf(header)!.stepBack ?? '');
+
+  it('is noted in its trace', async () =>
+    expect(await stepsBackIn({ log: logOf('1@1 2@30 3@20 4@40') })).toEqual([
+      expect.stringContaining('log:3 is dated 10 s before line 2'),
+    ]));
+
+  it('is noted in no other trace', async () => {
+    const log = logOf('1@1 2@30 3@20 4@40') + logOf('1@1 2@30', 'b');
+    expect(await stepsBackIn({ log }, readMap(`${MAP_TEXT}\ntrace: '{at}'`, 'test'))).toEqual([
+      expect.stringContaining('log:3'),
+      '',
+    ]);
+  });
+
+  it.each([
+    ['if a node is blamed', 3, 1],
+    ['in no other report', 2, 0],
+  ])('is named %s', async (_, ballot, count) => {
+    const rule = "{ match: 'promise %{int:b}', events: [{ kind: promise, ballot: '{b}' }] }";
+    const log = logOf('5@0.5 1@1 2@30 3@20 6@40')
+      .replace('learn 5', 'promise 1')
+      .replace('learn 1', 'ballot 2')
+      .replace('learn 2', `promise ${ballot}`)
+      .replace(/learn (?=[36])/g, 'vote ');
+    const text = MAP_TEXT.replace('multi', 'multi, complete: [promise, accepted]');
+    const results = await checkLogs(readMap(`${text}\n  - ${rule}`, 'test'), { log });
+    const { assumptions } = results.get('')!.evidence!;
+    expect(assumptions.filter(({ kind }) => kind === 'map-limit')).toHaveLength(count);
+  });
+
+  it.each([
+    ['between two nodes', logOf('1@30 2@40', 'b') + logOf('1@1 2@2')],
+    ['to a copy', logOf('1@1 2@2 3@3 2@2 3@3 4@4')],
+    ['within a timestamp of whole seconds', logOf('1@1.9 2@1 3@1')],
+  ])('is not noted %s', async (_, log) => expect(await stepsBackIn({ log })).toEqual(['']));
 });
 
 describe('the files of one node', () => {

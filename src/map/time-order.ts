@@ -7,18 +7,28 @@
 import { Spool } from '../trace/files/spool.js';
 import { distinguishingNames } from './file-names.js';
 import type { LogFile } from './mapping-pass.js';
-import { type PlannedFile, planReading } from './timeline/plan.js';
+import {
+  type PlannedFile,
+  type ReadingPlan,
+  type StepBackLookup,
+  planReading,
+} from './timeline/plan.js';
 import { type SurveyedFile, Survey } from './timeline/survey.js';
 
 type ReopenableLog = LogFile & Required<Pick<LogFile, 'reopen'>>;
 
 /**
  * Returns the last result of `read`, which must fill the survey that its first call receives.
+ * Its `stepBackIn` has answers once that result is returned.
  * Throws a TraceError if the order of some lines is in doubt.
  */
 export async function readInTimeOrder<Result>(
   logs: AsyncIterable<LogFile>,
-  read: (logs: AsyncIterable<LogFile>, survey?: Survey) => Promise<Result>,
+  read: (
+    logs: AsyncIterable<LogFile>,
+    stepBackIn: StepBackLookup,
+    survey?: Survey,
+  ) => Promise<Result>,
 ): Promise<Result> {
   const survey = new Survey();
   const givenLogs: ReopenableLog[] = [];
@@ -29,12 +39,16 @@ export async function readInTimeOrder<Result>(
       yield givenLogs.at(-1)!;
     }
   }
+  let plan: ReadingPlan | undefined;
+  const stepBackIn: StepBackLookup = (trace) => plan?.stepBackIn(trace);
   try {
-    const result = await read(openAsGiven(), survey);
-    const { files, error } = planReading(survey);
+    const result = await read(openAsGiven(), stepBackIn, survey);
+    plan = planReading(survey);
+    const { files, error } = plan;
     if (error !== undefined) throw error;
     if (files.every(isReadAsGiven)) return result;
-    return await read(openAsPlanned(files, (file) => givenLogs[survey.files.indexOf(file)]!));
+    const plannedLogs = openAsPlanned(files, (file) => givenLogs[survey.files.indexOf(file)]!);
+    return await read(plannedLogs, stepBackIn);
   } finally {
     survey.marks.remove();
     for (const spool of spools) spool.remove();

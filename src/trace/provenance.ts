@@ -36,6 +36,8 @@ export interface MapProvenance {
    * `blind` field.
    */
   readonly limits: readonly string[];
+  /** Describes the first place where a node's lines are read against their timestamps. */
+  readonly stepBack?: string;
   /**
    * The event kinds that the log map declares to be always logged, but that never occur in the
    * input.

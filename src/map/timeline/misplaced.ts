@@ -29,6 +29,37 @@ export function findMisplacedLines(
   return findDoubling(marks, rows, file, 1) ?? findDoubling(marks, rows, file, rows.length / 2);
 }
 
+/** A line that is dated before the previous one of its node and trace. */
+export interface StepBack {
+  readonly file: string;
+  readonly line: number;
+  readonly previousLine: number;
+  readonly seconds: number;
+}
+
+/** Adds the first step back of each trace to `steps`, by the hash of the trace's key. */
+export function collectStepsBack(
+  marks: MarkTable,
+  rows: Uint32Array,
+  file: string,
+  steps: Map<number, StepBack>,
+): void {
+  const previousMarks = new Map<string, Mark>();
+  for (const row of rows) {
+    const mark = marks.at(row);
+    const { node, time, trace, line } = mark;
+    if (node === NO_NODE || Number.isNaN(time) || steps.has(trace)) continue;
+    const previous = previousMarks.get(`${node} ${trace}`);
+    previousMarks.set(`${node} ${trace}`, mark);
+    if (previous === undefined || !isBefore(time, previous.time)) continue;
+    const seconds = secondsBetween(mark, previous);
+    steps.set(trace, { file, line, previousLine: previous.line, seconds });
+  }
+}
+
+const secondsBetween = (older: Mark, newer: Mark): number =>
+  Number(((newer.time - older.time) / SECOND_MS).toFixed(6));
+
 /**
  * Returns true if a node's events go back in time at `start`, to a period in which it has no other
  * events. They may be an older export, or follow a reset of the clock, and either guess could hide
@@ -70,13 +101,12 @@ function olderPartError(
   const older = marks.at(
     rows.find((row) => row > newerRow && isBefore(marks.at(row).time, newer.time))!,
   );
-  const seconds = Number(((newer.time - older.time) / SECOND_MS).toFixed(6));
   return traceError(
     'UNSUPPORTED',
     { file, line: older.line },
     {
       expected: "each node's lines in time order, oldest first",
-      got: `a timestamp ${seconds} s before that of line ${newer.line}`,
+      got: `a timestamp ${secondsBetween(older, newer)} s before that of line ${newer.line}`,
       hint:
         'If a newer export or container comes first, put the older lines first. ' +
         'If the clock was set back here, correct the timestamps or check the two parts separately.',

@@ -5,8 +5,8 @@ import type { TraceError } from '../../trace/parse/errors.js';
 import { type LineRange, findCopies } from './copies.js';
 import { groupBySharedKeys } from './groups.js';
 import { isBefore, SECOND_MS } from './marks.js';
-import { findMisplacedLines } from './misplaced.js';
-import type { Survey, SurveyedFile } from './survey.js';
+import { type StepBack, collectStepsBack, findMisplacedLines } from './misplaced.js';
+import { type Survey, type SurveyedFile, hashOfTrace } from './survey.js';
 
 export interface PlannedFile {
   readonly source: SurveyedFile;
@@ -19,10 +19,14 @@ export interface PlannedFile {
   readonly overlaps: boolean;
 }
 
+export type StepBackLookup = (trace: string) => StepBack | undefined;
+
 export interface ReadingPlan {
   readonly files: readonly PlannedFile[];
   /** Set if the order of some lines is in doubt. */
   readonly error: TraceError | undefined;
+  /** Returns the first place where a trace's lines are read against their timestamps. */
+  readonly stepBackIn: StepBackLookup;
 }
 
 /** A file with its rotated files, oldest first. */
@@ -38,14 +42,16 @@ export function planReading(survey: Survey): ReadingPlan {
     rotation.flatMap((file) => [...file.nodes, namesakes.get(file) ?? file]),
   ).flatMap((group) => planGroup(survey, group, namesakes));
   let error: TraceError | undefined;
+  const stepsBack = new Map<number, StepBack>();
   for (const { source, copies } of files) {
     if (!source.isSuspect || source.isSorted) continue;
     const rows = survey
       .rowsOf(source)
       .filter((row) => !isInRanges(survey.marks.at(row).line, copies));
     error ??= findMisplacedLines(survey.marks, rows, source.file);
+    collectStepsBack(survey.marks, rows, source.file, stepsBack);
   }
-  return { files, error };
+  return { files, error, stepBackIn: (trace) => stepsBack.get(hashOfTrace(trace)) };
 }
 
 export const isInRanges = (line: number, ranges: readonly LineRange[]): boolean =>

@@ -27,6 +27,8 @@ export interface SurveyedFile {
   firstEvent?: { readonly kind: string; readonly trace: string };
 }
 
+export const hashOfTrace = (key: string): number => (key === '' ? 0 : crc32(key));
+
 export class Survey {
   readonly marks = new MarkTable();
   readonly files: SurveyedFile[] = [];
@@ -70,7 +72,7 @@ export class Survey {
       file.firstEvent ??= { kind, trace };
       file.isSorted ||= order !== undefined;
     }
-    this.marks.add({ line: record.line, time, text, node, trace: trace === '' ? 0 : crc32(trace) });
+    this.marks.add({ line: record.line, time, text, node, trace: hashOfTrace(trace) });
   }
 
   /** Returns the rows of a file's marks, in the order of its lines. */
