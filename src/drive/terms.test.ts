@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { modelLeader } from '../../conformance/subjects/model-leader.js';
+import { relayOf } from './adapter/process-group.js';
 import {
   type AcceptorModule,
   type AnyReport,
@@ -125,6 +126,20 @@ describe('the report on a module', { tags: 'long' }, () => {
     expect([verdict, summary]).toEqual(['deviates', expect.stringContaining('can never choose')]);
     expect(describeAnyReport(report, {})[0]).toMatch(/^STUCK/);
   });
+});
+
+test.each([
+  ['ssh host node', { restart: true }, 'behind ssh'],
+  ['sudo /usr/bin/docker run -i node', { restart: true }, 'behind docker'],
+  ['ssh host node', { restart: true, crash: true }, undefined],
+  ['ssh host node', {}, undefined],
+  ['./node --store docker', { restart: true }, undefined],
+])('the kills of "%s" with the caps %j are untested: %s', (command, caps, text) => {
+  const relay = relayOf(command.split(' '));
+  const hello = { id: 1, version: 1, implementation: { name: 'a' }, caps };
+  expect(
+    new Terms({ ...hello, roles: ['acceptor'], ...(relay && { relay }) }).listUntestedKills(),
+  ).toEqual(text === undefined ? [] : [expect.stringContaining(text)]);
 });
 
 test('an adapter is told what to declare, and which of its roles were not tested', () => {

@@ -21,6 +21,8 @@ export type Factories = Partial<Record<FactoryName, unknown>>;
 export interface SubjectHello extends HelloAnswer {
   /** Present for a module. Its `roles` are either the single roles or the node, never both. */
   readonly exportedRoles?: readonly string[];
+  /** Present if the adapter's command only relays its streams, so that a kill cannot reach it. */
+  readonly relay?: string;
 }
 
 export function withExportedRoles(hello: HelloAnswer, module: Factories | undefined): SubjectHello {
@@ -143,6 +145,16 @@ export class Terms {
     if (this.hello.caps?.mayStoreNothing === true) return 'restarts (the program writes no file)';
     if (this.isProgram) return 'restarts (the adapter says that the program stores nothing)';
     return `restarts (${this.enable('crash')}${this.writesHello ? ' or caps.restart' : ''})`;
+  }
+
+  /** The line under `Untested` if restarts are kills that let the program end in good order. */
+  listUntestedKills(): string[] {
+    const { relay, caps } = this.hello;
+    if (relay === undefined || caps?.restart !== true || caps.crash === true) return [];
+    return [
+      `sudden crashes (a kill does not reach behind ${relay}, so the program may have saved its ` +
+        'state as it ended; run paxcheck on the far side, or declare caps.crash)',
+    ];
   }
 
   /** The values of `--role` that the subject supports. */

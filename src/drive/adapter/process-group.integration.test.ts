@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -19,8 +19,8 @@ async function startBehind(launcher: readonly string[]) {
   onTestFinished(async () => {
     await adapter.close();
   });
-  await adapter.start();
-  return { adapter, hasSaved: () => existsSync(savedFile) };
+  const hello = await adapter.start();
+  return { adapter, hello, hasSaved: () => existsSync(savedFile) };
 }
 
 // conformance/self-tests/windows has the launchers of Windows.
@@ -38,6 +38,13 @@ describe.runIf(process.platform === 'linux')('a kill', () => {
     await adapter.start();
     await setTimeout(300);
     expect(hasSaved()).toBe(false);
+  });
+
+  test('is known not to reach behind a relay', async () => {
+    const relay = join(temporaryFolder(), 'ssh');
+    writeFileSync(relay, '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+    expect((await startBehind([relay])).hello.relay).toBe('ssh');
+    expect((await startBehind([])).hello.relay).toBeUndefined();
   });
 
   test('ends the test for good if it cannot reach the program', async () => {

@@ -4,6 +4,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
+import { basename } from 'node:path';
 import { type Readable, PassThrough } from 'node:stream';
 import { launchOf } from '../../base/launch.js';
 import { cleanUpAtExit } from './cleanup.js';
@@ -161,4 +162,12 @@ export function startProcessGroup(
     setSuspended,
     kill: () => (killed ??= kill()),
   };
+}
+
+const RELAYS: ReadonlySet<string> = new Set(['docker', 'podman', 'kubectl', 'ssh']);
+
+/** Returns the command's program if it runs the adapter elsewhere, where a kill cannot reach it. */
+export function relayOf(command: readonly string[]): string | undefined {
+  const program = command.map((word) => basename(word, '.exe')).find((name) => name !== 'sudo');
+  return program !== undefined && RELAYS.has(program) ? program : undefined;
 }

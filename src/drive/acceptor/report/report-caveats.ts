@@ -109,6 +109,7 @@ export function listUncheckedAspects({
             : terms.untestedRestarts,
         ]
       : []),
+    ...terms.listUntestedKills(),
     ...(study.restarts === 'kill'
       ? ['restarts in longer sequences (raise --restart-length, or declare caps.crash)']
       : []),

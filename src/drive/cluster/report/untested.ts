@@ -41,6 +41,7 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
     ...terms.listUntestedRoles('cluster'),
     FIXED_LIMITS.otherSchedules,
     harness.canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
+    ...terms.listUntestedKills(),
     ...(hello.caps?.sockets === true ? listUntestedInProgram(reached) : []),
     ...listUntestedParts(
       { ...delegateTo(harness.hosts), canCrash: harness.canCrash },

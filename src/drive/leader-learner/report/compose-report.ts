@@ -444,6 +444,7 @@ function listUnchecked({
         : 'ballots over 31 bits';
   return [
     ...(subject.restartMode === 'none' ? [subject.terms.untestedRestarts] : []),
+    ...subject.terms.listUntestedKills(),
     ...situationResults
       .filter(({ reached }) => !reached)
       .map(
