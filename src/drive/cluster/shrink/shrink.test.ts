@@ -182,7 +182,9 @@ test('the messages of a link go together, if the failure needs all or none', asy
           const out = messages.map((message) => ({ to: 'n1', message }));
           return node === 'n1' ? { timers } : { out, events: [{ kind: 'decided', value }] };
         },
-        deliver: () => void received++,
+        deliver: () => {
+          received++;
+        },
         fire: () =>
           ++ticks === 6 && received % 6 === 0
             ? { events: [{ kind: 'decided', value }] }
