@@ -98,7 +98,7 @@ function showInstance(factory: FactoryName): string {
 function adviseOnClass(factory: FactoryName, className: string): string {
   const isNamed = !['', 'default', factory].includes(className);
   return (
-    `Write an adapter: export function ${factory}(init) { const own = new ` +
+    `Export a function instead: export function ${factory}(init) { const own = new ` +
     `${isNamed ? className : 'YourClass'}(); return ${showInstance(factory)}; }. ` +
     adviseOnCommonJs(factory)
   );
