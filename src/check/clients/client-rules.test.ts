@@ -323,7 +323,7 @@ describe.each(['multi', 'whole-log'] as const)('in %s', (profile) => {
       [
         'counts from its first start',
         `n1 read op=r; ${ANSWERED}; n1 read op=r; n1 read 0 op=r`,
-        'conforms',
+        'conforms repeated-op',
       ],
       [
         'that reuses the `op` of an answered read is a new one',
