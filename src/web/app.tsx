@@ -115,7 +115,8 @@ export function App() {
     const command = entry === null ? openLink(location.hash) : null;
     setPresenting(hasUrlFlag('present'));
     setLabOpen(entry?.isLabOpen ?? isLabOpen);
-    setViewFlags(entry?.viewFlags ?? {});
+    // A link to another lesson keeps the view that the user has chosen.
+    setViewFlags(entry?.viewFlags ?? { runView: viewFlags.runView ?? 'Picture' });
     if (entry !== null) restore(entry);
     else if (command !== null) reopen(undefined, () => applyAndPlay(command));
   });
