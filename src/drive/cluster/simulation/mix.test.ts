@@ -63,6 +63,21 @@ test('a log that answers reads gets no extra contests, though it reports only de
   expect(chooseMix(harness)).toBe('singleBallots');
 });
 
+test.each([
+  ['has a stable leader', {}, 'stableLeader'],
+  ['asks its peers twice for each request', { broadcastsTwice: true }, 'singleBallotsUnseen'],
+] as const)('a store that %s gets the runs for such nodes', async (_, observed, expected) => {
+  const harness = await createThreeNodeHarness({
+    profiles: ['register'],
+    complete: ['returned'],
+    capabilities: { sockets: true },
+    createNode: () => ({ propose: () => undefined, deliver: () => undefined }),
+  });
+  const pace = { slowness: 1, callsOneByOne: false, ...observed };
+  harness.traits = { ...harness.traits, reportsOnlyOutcomes: true, pace };
+  expect(chooseMix(harness)).toBe(expected);
+});
+
 test('all other runs are the same with and without a stable leader', () => {
   for (const index of INDEXES) {
     const id = parseRunNumber(runNumberOf(index));

@@ -96,6 +96,28 @@ test.for([
   },
 );
 
+test('a node that pings its peers gets requests too', async () => {
+  const timers = [{ id: 'ping', after: 500 }];
+  const { runs } = await simulateRuns(
+    {
+      complete: ['decided'],
+      capabilities: { timers: true },
+      disks: 'names',
+      createNode: ({ node, nodes }) => ({
+        start: () => ({ timers }),
+        fire: () => ({
+          timers,
+          out: nodes.filter((to) => to !== node).map((to) => ({ to, message: 'ping' })),
+        }),
+        deliver: () => undefined,
+        propose: () => undefined,
+      }),
+    },
+    { runs: 4 },
+  );
+  for (const { cluster } of runs) expect(cluster.proposalCount).toBeGreaterThan(0);
+});
+
 test('a first ballot may be overtaken before it proposes', async () => {
   const harness = await createHarnessOf(3, nodeModule('right'), { quietSteps: 0 });
   harness.traits = await learnTraits(harness);

@@ -54,6 +54,8 @@ const RECENT_REPLIES = 8;
 export class Phases {
   /** The number of old replies from before the latest campaign. */
   private outdatedReplyCount = 0;
+  /** The leaders that have had a request in this contest. */
+  private readonly askedLeaders = new Set<string>();
 
   constructor(
     private readonly mail: Mail,
@@ -82,7 +84,7 @@ export class Phases {
     const { network, mail } = this;
     mail.outbox = [];
     this.outdatedReplyCount = mail.oldReplies.length;
-    if (!(await network.waitFor('campaign', leader))) await this.sendRequest(leader);
+    await this.startBallot(leader);
     const electors = this.majorityOf(leader, order);
     const group = isShort === true ? electors.slice(0, -1) : electors;
     const hasSpares = this.savesReplies && this.random.chance(this.faults.oldReplyRate ?? 0);
@@ -91,6 +93,17 @@ export class Phases {
     if (mail.outbox.length === 0 && network.cluster.profile.hasSlots && isRetry)
       await this.sendRequest(leader);
     return { electors, isWon: this.hasGoneOn && !this.hasCampaignedAgain(calls) };
+  }
+
+  /** Before its first request, a leader's timers may send only pings, so they come second. */
+  private async startBallot(leader: string): Promise<void> {
+    const { network, mail } = this;
+    if (this.askedLeaders.has(leader)) {
+      if (!(await network.waitFor('campaign', leader))) await this.sendRequest(leader);
+      return;
+    }
+    await this.sendRequest(leader);
+    if (mail.outbox.length === 0) await network.waitFor('campaign', leader);
   }
 
   /** Delivers the proposal in the outbox to these nodes, or to as many as the leader needs. */
@@ -105,6 +118,7 @@ export class Phases {
   }
 
   async sendRequest(leader: string): Promise<void> {
+    this.askedLeaders.add(leader);
     await this.clients.sendRequestTo(leader);
     await this.network.finishWork([leader]);
   }
