@@ -83,7 +83,7 @@ describe('a search with commands', { tags: 'long' }, () => {
 
   test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {
     const faulty = () => reconfiguringModule('counts-removed-votes');
-    const report = await drive(faulty(), { shrinkRuns: 1000 });
+    const report = await drive(faulty(), { shrinkRuns: 1000, shrinkSeconds: 600 });
     const [unshrunk] = (await drive(faulty())).findings;
     expect(report.findings[0]!.harm?.observed).toBe(true);
     expect(report.findings[0]!.actions.length).toBeLessThan(unshrunk!.actions.length / 4);
