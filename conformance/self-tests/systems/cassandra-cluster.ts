@@ -5,7 +5,7 @@ import { closeSync, cpSync, openSync, readFileSync, renameSync, rmSync } from 'n
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CassandraClient } from './cassandra-client.js';
-import { CQLSH_FOLDER, findJava } from './cassandra-install.js';
+import { CQLSH_FOLDER, CQLSH_PYTHON, findJava } from './cassandra-install.js';
 import {
   type Node,
   type Ports,
@@ -116,7 +116,7 @@ export class CassandraCluster {
       String(this.ports.client),
     ];
     const env = { ...process.env, HOME: this.folder, PYTHONPATH: CQLSH_FOLDER };
-    const { status, stdout, stderr } = await run('python3', args, { cwd: this.folder, env });
+    const { status, stdout, stderr } = await run(CQLSH_PYTHON, args, { cwd: this.folder, env });
     if (status !== 0)
       throw new SystemUnavailable(`cqlsh ended with ${status ?? 'a signal'}: ${stderr}`);
     return stdout;

@@ -12,6 +12,8 @@ const DOWNLOAD_TIMEOUT_MS = 300_000;
 const CQLSH_VERSION = '6.2.2';
 const DRIVER_VERSION = '4.10.0';
 
+/** Debian's, because cqlsh's driver has no build for Python 3.15. */
+export const CQLSH_PYTHON = '/usr/bin/python3';
 export const CQLSH_FOLDER = join(CACHE, `cqlsh-${CQLSH_VERSION}`);
 export const DRIVER_FOLDER = join(CACHE, `cassandra-driver-${DRIVER_VERSION}`);
 export const jarFolder = (version: string): string => join(CACHE, `cassandra-${version}`);
@@ -37,8 +39,8 @@ export function installCassandra(version: string): string | undefined {
   return (
     installJava(version) ??
     installJars(version) ??
-    ensureInstalled(['python3', 'pip3'], ['python3', 'python3-pip']) ??
-    download(CQLSH_FOLDER, 'python3', [
+    ensureInstalled([CQLSH_PYTHON, '/usr/bin/pip3'], ['python3', 'python3-pip']) ??
+    download(CQLSH_FOLDER, CQLSH_PYTHON, [
       ...['-m', 'pip', 'install', '--target', '.'],
       `cqlsh==${CQLSH_VERSION}`,
     ]) ??
