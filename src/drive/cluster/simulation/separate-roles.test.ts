@@ -39,6 +39,10 @@ const harnessOf = (
 const drive = (design: SeparateDesign, options: DriveClusterOptions) =>
   driveClusterModule(separateRoles(design), 'separate roles', options);
 
+/** If a register loses an update, a finding's `rule` may be a later one than its cause. */
+const causesOf = ({ findings }: Awaited<ReturnType<typeof drive>>): string[] =>
+  findings.map(({ rule, cause = rule }) => cause);
+
 describe('a request for a leader that takes none', () => {
   async function actionsOfRequest(target: string): Promise<string[]> {
     const harness = await harnessOf(LAYOUTS['one client']);
@@ -149,17 +153,14 @@ describe.each<[SeparateDesign['profile'], LayoutName, NonNullable<SeparateDesign
 
   test(`is found, shrunk and replayed [${rule}]`, { tags: 'long' }, async () => {
     const report = await drive(design, { schedules: 10, runs: 100, shrinkRuns: 200 });
-    expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule }] });
+    expect([report.verdict, causesOf(report)]).toEqual(['unsafe', [rule]]);
     const schedule = recordedScheduleOf(report.findings[0]!, report);
     // Two ballots among bare majorities take about 24 actions.
     expect(schedule.actions.length).toBeLessThan(36);
-    expect(
-      await drive(design, { replay: readSchedule(serializeSchedule(schedule)) as Schedule }),
-    ).toMatchObject({
-      verdict: 'unsafe',
-      findings: [{ rule }],
-      replay: { changed: 0, skipped: 0 },
-    });
+    const replay = readSchedule(serializeSchedule(schedule)) as Schedule;
+    const replayed = await drive(design, { replay });
+    expect(replayed).toMatchObject({ verdict: 'unsafe', replay: { changed: 0, skipped: 0 } });
+    expect(causesOf(replayed)).toEqual([rule]);
   });
 });
 
