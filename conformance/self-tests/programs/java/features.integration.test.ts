@@ -275,6 +275,22 @@ const REPEATED: Record<string, Case> = {
 
 /** For real, these would leave the loopback interface, or go to another stream. */
 const SIMULATED: Record<string, Case & { prints: string[] }> = {
+  "network interfaces have the node's address, and none of the real machine": {
+    before: 'node.hostname = "10.1.2.3";',
+    main: `
+      for (var card : Collections.list(NetworkInterface.getNetworkInterfaces()))
+        print(card.getName(), card.isUp(), card.isLoopback(), card.getHardwareAddress() != null,
+          card.getInterfaceAddresses().getFirst().getAddress().getHostAddress());
+      print(NetworkInterface.getByInetAddress(InetAddress.getLocalHost()).getName());
+      print(NetworkInterface.getByIndex(1).getName(), NetworkInterface.getByName("wlan0"));`,
+    prints: ['eth0 true false true 10.1.2.3', 'lo true true false 127.0.0.1', 'eth0', 'lo null'],
+  },
+  'a node on localhost has a private address too': {
+    main: `
+      print(NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+        .filter(InetAddress::isSiteLocalAddress).map(InetAddress::getHostName).toList());`,
+    prints: ['[n1]'],
+  },
   'a multicast datagram reaches the members of its group': {
     main: `
       InetAddress group = InetAddress.getByName("230.0.0.1");

@@ -5,6 +5,8 @@
   <suppress checks="MissingJavadocMethod"/>
   <!-- Hooks are grouped by the part of the JDK that they change. -->
   <suppress files="Hooks\.java" checks="OverloadMethodsDeclarationOrder"/>
+  <!-- A hook has the name of the method that it replaces. -->
+  <suppress files="InterfaceHooks\.java" checks="AbbreviationAsWordInName"/>
   <!-- The subjects are written as the programs that they stand for. -->
   <suppress files="subjects" checks="AvoidStarImport|MissingJavadocType"/>
 </suppressions>
