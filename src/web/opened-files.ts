@@ -1,5 +1,6 @@
 /** Opens the user's files, and keeps them for Back, Forward and a reload of the tab. */
 
+import { hashText } from '../base/hash-text.js';
 import { playbackOfModelRun } from './models/model-playback.js';
 import { isScheduleFile, loadSchedules } from './models/schedule-files.js';
 import { isExploreJson, loadModelRuns } from './playback/model-file.js';
@@ -28,11 +29,7 @@ export function rememberCommand(fileId: string, command: PageCommand): void {
 /** Returns the embedded files' id, if there are any. It hashes them, as a page may be regenerated. */
 export function embeddedFileId(): string | null {
   const text = document.getElementById(EMBEDDED_ID)?.textContent;
-  if (!text) return null;
-  let hash = 0;
-  for (let index = 0; index < text.length; index++)
-    hash = Math.imul(hash ^ text.charCodeAt(index), 0x1000193);
-  return `${EMBEDDED_ID}-${(hash >>> 0).toString(36)}`;
+  return text ? `${EMBEDDED_ID}-${hashText(text).toString(36)}` : null;
 }
 
 /** Returns the embedded or stored files with this id, or null if there are none. */

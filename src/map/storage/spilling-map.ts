@@ -4,6 +4,7 @@
  */
 
 import { Buffer } from 'node:buffer';
+import { hashText } from '../../base/hash-text.js';
 import { Spool } from '../../trace/files/spool.js';
 
 /** The numbers in one slot of the hash table: a key's hash, and its entry's offset and length. */
@@ -103,8 +104,6 @@ export class SpillingMap<Value> {
 
 /** FNV-1a, with the high bits folded in because the table uses only the low bits. */
 function hashOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < key.length; index++)
-    hash = Math.imul(hash ^ key.charCodeAt(index), 0x01000193);
+  const hash = hashText(key);
   return (hash ^ (hash >>> 15)) >>> 0;
 }

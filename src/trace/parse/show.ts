@@ -4,6 +4,7 @@
  */
 
 import { stringifyExactJson } from '../../base/exact-json.js';
+import { hashText } from '../../base/hash-text.js';
 import { quoteArgument } from '../../base/shell.js';
 import { escapeConfusables, escapeCodeUnits } from './confusables.js';
 
@@ -49,10 +50,7 @@ export const shortenWithDigest = (text: string, maxLength = 40): string =>
  * in one violation report.
  */
 function digest(text: string): string {
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < text.length; index++)
-    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-  return (hash >>> 0).toString(16).padStart(8, '0').slice(2);
+  return hashText(text).toString(16).padStart(8, '0').slice(2);
 }
 
 /** Formats a value as sanitized, truncated JSON. */

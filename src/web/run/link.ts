@@ -4,6 +4,7 @@
  */
 
 import type { Cluster } from '../../../model/synod.js';
+import { hashText } from '../../base/hash-text.js';
 import {
   type ClusterConfig,
   type QuorumChoice,
@@ -31,11 +32,7 @@ export interface ParsedLink {
  * 32-bit FNV-1a in hexadecimal and is not cryptographic.
  */
 export function stateChecksum(cluster: Cluster): string {
-  let hash = 0x811c9dc5;
-  const text = JSON.stringify(cluster);
-  for (let index = 0; index < text.length; index++)
-    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-  return (hash >>> 0).toString(16).padStart(8, '0');
+  return hashText(JSON.stringify(cluster)).toString(16).padStart(8, '0');
 }
 
 export function writeLink({ config, actions }: Run, cursor: number, lesson?: number): string {

@@ -23,13 +23,15 @@ const verdictCache = new WeakMap<Execution, readonly PropertyVerdict[]>();
  * properties. The results are cached.
  */
 export function propertyVerdicts(execution: Execution): readonly PropertyVerdict[] {
+  const cached = verdictCache.get(execution);
+  if (cached !== undefined) return cached;
   const { protocol, unrequestedValues = [] } = execution;
   const validity = chosenWasRequested((value) => !unrequestedValues.includes(value));
-  const verdicts =
-    verdictCache.get(execution) ??
-    [...propertiesOf(protocol), ...(unrequestedValues.length > 0 ? [validity] : [])].map(
-      (property) => evaluateProperty(execution, property),
-    );
+  const properties = [
+    ...propertiesOf(protocol),
+    ...(unrequestedValues.length > 0 ? [validity] : []),
+  ];
+  const verdicts = properties.map((property) => evaluateProperty(execution, property));
   verdictCache.set(execution, verdicts);
   return verdicts;
 }
