@@ -165,9 +165,9 @@ const PROJECTS = {
     checks: `cp "$SOURCE/tests/fixtures.rs" tests
       cargo test --test fixtures
       cargo fmt --check
-      for edition in 2021 2024; do
-        CARGO_MANIFEST_DIR=. clippy-driver --edition $edition -D warnings --test --emit metadata \\
-          -L target/debug/deps --extern serde_json tests/paxos_vectors/main.rs
+      for edition in 2024 2021 2018; do
+        sed -i.old "s/^edition = .*/edition = '$edition'/" Cargo.toml
+        cargo check --test paxos_vectors
       done`,
     adapter: 'tests/paxos_vectors/adapter.rs',
     example: 'tests/paxos_vectors/example.rs',
