@@ -50,8 +50,9 @@ async function pageVerdictOf(path: string, options: InputOptions = {}): Promise<
 }
 
 const output = join(root, 'output.ndjson');
+const shrunk = join(root, 'shrunk.ndjson');
 const shrink = (...args: string[]): Promise<unknown> =>
-  shrinkCommand().parseAsync([...args, '-o', output], { from: 'user' });
+  shrinkCommand().parseAsync([...args, '-o', shrunk], { from: 'user' });
 const convert = (...args: string[]): Promise<unknown> =>
   convertCommand().parseAsync([...args, '--to', 'paxos-trace', '-o', output], { from: 'user' });
 
@@ -80,7 +81,7 @@ describe('shrink, web and convert', () => {
       await shrink(folder);
       expect(messages.at(-1)).toContain(citation);
       rmSync(folder, { recursive: true });
-      expect(await verdictsOf(output)).toEqual(['unsafe']);
+      expect(await verdictsOf(shrunk)).toEqual(['unsafe']);
     },
   );
 
