@@ -74,14 +74,14 @@ describe.runIf(canRunNode)('a Node node', () => {
     expect(await node.wait(20)).toEqual(['second', 'first', 'second', 'third']);
   });
 
-  test('does not repeat the last close of a connection, unless its peer asks', async () => {
+  test('repeats the last close of a connection, as saved schedules expect', async () => {
     const node = new LoneNode({
       main: `
         const serve = (socket) => socket.end().resume().on('end', () => print('ended'));
         net.createServer(serve).listen(port, () => net.connect(port).resume());`,
     });
     expect(await node.start()).toEqual(['ended']);
-    expect(node.sent.map(({ type }) => type)).not.toContain('tcp-retry');
+    expect(node.sent.slice(-2).map(({ type }) => type)).toEqual(['tcp-retry', 'tcp-ack']);
     let closeCount = 0;
     node.loses = ({ type }) => type === 'tcp-close' && ++closeCount === 2;
     expect([...(await node.start()), ...(await node.wait(10_000))]).toEqual(['ended']);
