@@ -7,7 +7,14 @@ import { ToolError, missingPrograms } from '../../../src/tools/bench/peers/tools
 import { withStopwatch } from '../../../src/tools/bench/script.js';
 import { findMissingGo } from '../cluster-bench/processes.js';
 import { canRunJava } from '../programs/java/jdk.js';
-import { PLANTED_BUGS, PROGRAM_NAMES, languageOf, placeProgram } from '../programs/planted-bugs.js';
+import {
+  MACHINE_BUGS,
+  MACHINE_PROGRAMS,
+  PLANTED_BUGS,
+  PROGRAM_NAMES,
+  languageOf,
+  placeProgram,
+} from '../programs/planted-bugs.js';
 import { observeReport } from './observe.js';
 import type { Outcome, Paxcheck, SearchSubject } from './subject.js';
 
@@ -68,12 +75,15 @@ const subjectOf = (program: Program): SearchSubject => ({
   search: (paxcheck, seed) => search(paxcheck, program, seed),
 });
 
-const ON_LAYERS = PROGRAM_NAMES.flatMap((name) =>
-  ['', ...PLANTED_BUGS[name]].map((bug): Program => ({
+const ON_LAYERS = [
+  ...PROGRAM_NAMES.map((name) => ({ name, bugs: PLANTED_BUGS[name] })),
+  ...MACHINE_PROGRAMS.map((name) => ({ name, bugs: MACHINE_BUGS })),
+].flatMap(({ name, bugs }) =>
+  ['', ...bugs].map((bug): Program => ({
     name,
     bug,
     place: (folder) => ['--program', placeProgram(name, folder)],
-    findMissing: FIND_MISSING[languageOf(name)],
+    ...(name !== 'node_machine' && { findMissing: FIND_MISSING[languageOf(name)] }),
   })),
 );
 

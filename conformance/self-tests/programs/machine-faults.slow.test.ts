@@ -1,5 +1,5 @@
 // One program in each language, with the bugs that only a fault of a real machine shows. The README
-// of python/subjects/py-machine describes them.
+// of python/subjects/py-machine describes them. `npm run compare` searches with further seeds.
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -18,19 +18,19 @@ const LAYERS = [
   { name: 'node_machine', canRun: canRunNode },
 ] as const;
 
-const DEFAULT_RUNS = 600;
-/** The search goes on after a power failure's find, so it gets only the first of the default runs. */
-const POWER_RUNS = 150;
+const DEFAULT_RUNS = [600];
+/** The search goes on after a power failure's find, so it gets as few of the default runs as will do. */
+const POWER_RUNS = [15, 50, 150];
 
 const LINE = String.raw`at \w+\.\w+:\d+`;
 
-const BUGS: [bug: string, runs: number, heading: string, fault: string][] = [
+const BUGS: [bug: string, runs: number[], heading: string, fault: string][] = [
   ['no-sync', POWER_RUNS, 'UNSAFE', `power failure: \\S+ was written ${LINE}, and never synced`],
   ['no-folder-sync', POWER_RUNS, 'UNSAFE', `${LINE}, and its folder was never synced`],
   ['in-place', DEFAULT_RUNS, 'UNSAFE', `was killed after \\S+ was truncated ${LINE}`],
   ['no-lock', DEFAULT_RUNS, 'UNSAFE', `while one was paused ${LINE}`],
   ['shared-slot', DEFAULT_RUNS, 'UNSAFE', 'took a request while an earlier one was unfinished'],
-  ['one-read', 40, 'FAILED', 'got several writes in one read'],
+  ['one-read', [10, 40], 'FAILED', 'got several writes in one read'],
   ['failed-send', DEFAULT_RUNS, 'UNSAFE', ''],
 ];
 
@@ -60,18 +60,16 @@ describe.each(LAYERS.filter(({ canRun }) => canRun))(
     });
 
     test.each(BUGS)(
-      'has %s found on two of three seeds, and replayed',
-      (bug, runs, heading, fault) => {
-        const schedules: string[] = [];
-        for (let seed = 1; seed <= 3 && schedules.length < 2; seed++) {
-          const schedule = join(temporaryFolder(), 'failure.json');
+      'has %s found on one of two seeds, and replayed',
+      (bug, runCounts, heading, fault) => {
+        const schedule = join(temporaryFolder(), 'failure.json');
+        const finds = (seed: number, runs: number): boolean => {
           const search = [`--seed=${seed}`, `--random-runs=${runs}`, '--shrink-runs=0'];
-          if (drive(bug, ...search, `--save=${schedule}`).startsWith(heading))
-            schedules.push(schedule);
-        }
-        expect(schedules).toHaveLength(2);
-        expect(drive(bug, `--replay=${schedules[0]}`)).toMatch(new RegExp(`^${heading}.*${fault}`));
-        expect(drive('', `--replay=${schedules[0]}`)).not.toMatch(/^(UNSAFE|FAILED|STUCK)/);
+          return drive(bug, ...search, `--save=${schedule}`).startsWith(heading);
+        };
+        expect([1, 2].some((seed) => runCounts.some((runs) => finds(seed, runs)))).toBe(true);
+        expect(drive(bug, `--replay=${schedule}`)).toMatch(new RegExp(`^${heading}.*${fault}`));
+        expect(drive('', `--replay=${schedule}`)).not.toMatch(/^(UNSAFE|FAILED|STUCK)/);
       },
     );
   },

@@ -27,9 +27,28 @@ export type ProgramName = keyof typeof PLANTED_BUGS;
 export const PROGRAM_NAMES = Object.keys(PLANTED_BUGS) as readonly ProgramName[];
 
 /** These have the bugs of machine-faults.slow.test.ts. */
-type MachineProgramName = `${'py' | 'go' | 'java' | 'node'}_machine`;
+export const MACHINE_PROGRAMS = [
+  'py_machine',
+  'go_machine',
+  'java_machine',
+  'node_machine',
+] as const;
 
-export function languageOf(name: ProgramName | MachineProgramName): 'python' | 'go' | 'java' {
+/** Those of their bugs that make the nodes disagree. */
+export const MACHINE_BUGS = [
+  'no-sync',
+  'no-folder-sync',
+  'in-place',
+  'no-lock',
+  'shared-slot',
+  'failed-send',
+] as const;
+
+type MachineProgramName = (typeof MACHINE_PROGRAMS)[number];
+
+export function languageOf(
+  name: ProgramName | Exclude<MachineProgramName, 'node_machine'>,
+): 'python' | 'go' | 'java' {
   if (name.startsWith('py_')) return 'python';
   return name.startsWith('java_') ? 'java' : 'go';
 }
