@@ -54,12 +54,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
 
     it.each([
       ['clock in an error', /\[same-commands\]/, 1, '--random-runs=0'],
-      [
-        'Snapshot fails',
-        /Snapshot failed .* busy/,
-        4,
-        `--run=${numberRun({ kind: 'deposed', index: 3 })}`,
-      ],
+      ['Snapshot fails', /Snapshot failed .* busy/, 4, '--random-runs=100'],
       [
         'Persist fails',
         /Persist failed.* cannot encode/,
@@ -67,7 +62,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
         `--run=${numberRun({ kind: 'deposed' })}`,
       ],
       ['Persist cancels', /Persist cancelled/, 4, `--run=${numberRun({ kind: 'deposed' })}`],
-      // This one searches, because the failing run depends on the order of Go's maps.
+      // No run can be named, because the failing one depends on the order of Go's maps.
       ['Persist loops twice', /\[snapshots-agree\]/, 1, '--random-runs=100'],
       ['Restore fails', /Restore cannot read/, 4, `--run=${numberRun({ kind: 'deposed' })}`],
       [
@@ -82,7 +77,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
         1,
         `--run=${numberRun({ kind: 'aimed', index: 2 })}`,
       ],
-      ['Restore keeps a cache', /\[same-commands\]/, 1, `--run=${numberRun({ kind: 'deposed' })}`],
+      ['Restore keeps a cache', /\[same-commands\]/, 1, '--random-runs=100'],
     ])('fails: %s', (variant, cause, exitCode, runsOption) => {
       const { status, stdout } = drive(variant, runsOption);
       expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
