@@ -5,7 +5,7 @@ import type { MachineFault, PowerLoss } from '../../../../schedule/machine-fault
 import { segmentOf } from '../../../../schedule/segment.js';
 import { COUNTED_AS } from '../../machine/machines.js';
 import { isStore } from '../../store.js';
-import type { Network } from '../network.js';
+import type { Network, NodeStep } from '../network.js';
 import type { Simulation } from '../policies/policy.js';
 import type { Part } from './part.js';
 
@@ -72,6 +72,20 @@ function failAfterEarlyReplies(network: Network, random: RandomChoices): void {
   });
 }
 
+/** A run has one blackout, which a store's answer to a read would waste. */
+function hasSomethingToLose(network: Network, step: NodeStep): boolean {
+  if (!network.hasCompleted(step)) return false;
+  const { hosts, recorder } = network.cluster;
+  if (!isStore(hosts.hello)) return true;
+  const isUpdate = (op: unknown): boolean =>
+    recorder.events.some(
+      (event) => event.kind === 'propose' && event.op === op && event.does !== 'read',
+    );
+  return recorder.events
+    .slice(step.firstEventIndex)
+    .some((event) => event.kind === 'returned' && isUpdate(event.op));
+}
+
 /** Turns the run's crashes into power failures. One that loses nothing is saved as a plain crash. */
 export const POWER_FAILURES = machineFaultPart('powerFailure', 0.3, ({ network }, random) => {
   const loss = random.pick(LOSSES);
@@ -90,7 +104,7 @@ export const POWER_FAILURES = machineFaultPart('powerFailure', 0.3, ({ network }
         await network.reboot(node);
   }
   network.afterStep((step) =>
-    network.hasCompleted(step) && random.chance(blackoutRate) ? blackOut() : undefined,
+    hasSomethingToLose(network, step) && random.chance(blackoutRate) ? blackOut() : undefined,
   );
 });
 
