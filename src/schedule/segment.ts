@@ -83,6 +83,15 @@ export function datagramOf({ message }: Envelope): unknown {
   return isObject(message.wire) ? message.wire.udp : undefined;
 }
 
+export const bytesOf = (writes: readonly unknown[]): Buffer =>
+  Buffer.concat(writes.map((data) => Buffer.from(typeof data === 'string' ? data : '', 'base64')));
+
+/** Returns the bytes that a segment or datagram carries. */
+export function dataOf(envelope: Envelope): Buffer {
+  const writes = segmentOf(envelope)?.parts.flatMap((part) => part.writes);
+  return bytesOf(writes ?? [datagramOf(envelope)]);
+}
+
 function listParts({ parts, segments }: Wire): Part[] {
   if (Array.isArray(parts))
     return parts.map((part) =>

@@ -2,7 +2,7 @@
 
 import { truncateText } from '../../../base/truncate-text.js';
 import type { Envelope } from '../../../schedule/schedule.js';
-import { datagramOf, segmentOf } from '../../../schedule/segment.js';
+import { bytesOf, datagramOf, segmentOf } from '../../../schedule/segment.js';
 import { beginsHttp2, type Call, Http2Sender } from './http2.js';
 import { showPayload } from './payload.js';
 import { attempt, MAX_TEXT_LENGTH } from './values.js';
@@ -16,9 +16,6 @@ interface Transfer {
     readonly isFromDialer: boolean;
   };
 }
-
-const bytesOf = (writes: readonly unknown[]): Buffer =>
-  Buffer.concat(writes.map((data) => Buffer.from(typeof data === 'string' ? data : '', 'base64')));
 
 function listTransfers(sent: readonly Envelope[]): Transfer[] {
   const partCounts = new Map<string, number>();

@@ -2,6 +2,7 @@
 
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
+import type { TcpView } from '../../cluster.js';
 import type { ClusterHarness, Stall } from '../../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../../options.js';
 import type { Clients, ClientSettings } from '../clients.js';
@@ -40,12 +41,15 @@ export interface RunPlan extends ClientSettings {
   readonly isIrreplaceable?: true;
   /** Set if the policy plays a script itself, which parts must neither replace nor upset. */
   readonly isScripted?: true;
+  /** Set if the run needs this view. Otherwise one is drawn. */
+  readonly tcpView?: TcpView;
   readonly play: Play;
 }
 
 interface RunFacts {
   readonly id: RunId;
   readonly profile: DriveProfile;
+  readonly isStore: boolean;
   readonly bounds: SimulationBounds;
   readonly options: ClusterOptions;
 }
