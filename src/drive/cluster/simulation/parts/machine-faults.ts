@@ -72,7 +72,7 @@ function failAfterEarlyReplies(network: Network, random: RandomChoices): void {
   });
 }
 
-/** A run has one blackout, which a store's answer to a read would waste. */
+/** A run has one blackout, which a store's answer would waste if it has changed nothing. */
 function hasSomethingToLose(network: Network, step: NodeStep): boolean {
   if (!network.hasCompleted(step)) return false;
   const { hosts, recorder } = network.cluster;
@@ -83,7 +83,7 @@ function hasSomethingToLose(network: Network, step: NodeStep): boolean {
     );
   return recorder.events
     .slice(step.firstEventIndex)
-    .some((event) => event.kind === 'returned' && isUpdate(event.op));
+    .some((event) => event.kind === 'returned' && event.applied !== false && isUpdate(event.op));
 }
 
 /** Turns the run's crashes into power failures. One that loses nothing is saved as a plain crash. */

@@ -3,6 +3,7 @@ import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-
 import { type StoreDesign, logStore } from '../../testing/log-store.js';
 import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
+import { canOvertakeWrite } from './overtaken-write.js';
 
 /** A search of 200 runs has so many of this kind. */
 const RUN_COUNT = 12;
@@ -37,6 +38,15 @@ test('the repaired store passes the same contests', async () => {
   const { runs, violations, contested } = await play({ choosesLeader: true });
   expect(contested).toBeGreaterThan(runs / 2);
   expect(violations).toBe(0);
+});
+
+test('a store that calls one by one, or has separate roles, keeps the usual script', async () => {
+  const harness = await createHarnessOf(5, logStore({}));
+  expect(canOvertakeWrite(harness)).toBe(true);
+  harness.traits = { ...harness.traits, pace: { slowness: 1, callsOneByOne: true } };
+  expect(canOvertakeWrite(harness)).toBe(false);
+  const nodeRoles = { n1: ['leader', 'acceptor', 'learner'], n2: ['client'] } as const;
+  expect(canOvertakeWrite(await createHarnessOf(2, { ...logStore({}), nodeRoles }))).toBe(false);
 });
 
 test('a store that encodes its values gets the script that counts rounds', async () => {

@@ -11,6 +11,8 @@
 
 import { dataOf } from '../../../../schedule/segment.js';
 import type { InFlightMessage } from '../../cluster.js';
+import type { ClusterHarness } from '../../harness.js';
+import { isStore } from '../../store.js';
 import { shapeIn } from '../message-shape.js';
 import type { NodeStep } from '../network.js';
 import type { Stage } from './stage.js';
@@ -19,7 +21,11 @@ import { MAX_WAIT_MS, begin, complete, passTime } from './store-moves.js';
 /** The run waits for timeouts three times, while five nodes exchange heartbeats. */
 const LENGTH_FACTOR = 2;
 
-/** Returns false if it sees no proposal, as when a store calls its peers one by one, or encodes values. */
+/** The script needs peers that all vote and broadcast. */
+export const canOvertakeWrite = ({ hosts: { hello }, traits }: ClusterHarness): boolean =>
+  isStore(hello) && hello.nodeRoles === undefined && traits.pace?.callsOneByOne !== true;
+
+/** Returns false if it sees no proposal, as when a store encodes its values. */
 export async function overtakeWrite(stage: Stage): Promise<boolean> {
   const { network, waves, nodes } = stage;
   network.maxSteps *= LENGTH_FACTOR;

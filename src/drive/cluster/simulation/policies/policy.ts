@@ -4,7 +4,7 @@ import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
 import type { TcpView } from '../../cluster.js';
 import type { ClusterHarness, Stall } from '../../harness.js';
-import type { ClusterOptions, SimulationBounds } from '../../options.js';
+import type { SimulationBounds } from '../../options.js';
 import type { Clients, ClientSettings } from '../clients.js';
 import type { Network } from '../network.js';
 import type { RunId, RunKind } from '../run-id.js';
@@ -49,9 +49,8 @@ export interface RunPlan extends ClientSettings {
 interface RunFacts {
   readonly id: RunId;
   readonly profile: DriveProfile;
-  readonly isStore: boolean;
+  readonly harness: ClusterHarness;
   readonly bounds: SimulationBounds;
-  readonly options: ClusterOptions;
 }
 
 export interface Policy {
