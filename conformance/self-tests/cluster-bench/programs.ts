@@ -3,13 +3,13 @@
  * times the verdicts of `drive --program` on the subjects in ../programs, and on Node's sample.
  */
 
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { count, plural } from '../../../src/base/base.js';
 import { findJdk } from '../../../src/cli/drive/program/jdk.js';
 import { prepareProgram } from '../../../src/cli/drive/program/program.js';
 import type { ClusterReport } from '../../../src/drive/drive.js';
-import { REPO_ROOT, createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
+import { createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
 import { ToolError, missingPrograms, runTool } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
@@ -180,9 +180,7 @@ export const PROGRAM_BENCHMARKS: readonly string[] = ['samples', 'node_sample', 
 /** `names` are some of `PROGRAM_BENCHMARKS`. */
 export const comparePrograms = (runCount: number, names: readonly string[]): Promise<void> =>
   withStopwatch(MAX_SECONDS, async (stopwatch, { newFolder }) => {
-    const copy = newFolder();
-    const bench: Bench = { stopwatch, newFolder, runCount, cli: createBuiltCopy(copy, log) };
-    symlinkSync(join(REPO_ROOT, 'conformance'), join(copy, 'conformance')); // for templates and layers
+    const bench: Bench = { stopwatch, newFolder, runCount, cli: createBuiltCopy(newFolder(), log) };
 
     for (const language of LANGUAGES) {
       const missing =
