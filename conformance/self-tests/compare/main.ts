@@ -26,7 +26,7 @@ import { type Outcome, type Subject, titleOf } from './subject.js';
 import { listTraces } from './traces.js';
 import type { Job } from './worker.js';
 
-const LAST_RELEASE = '8b6ebd35a';
+const LAST_RELEASE = '924f6423a';
 const PROGRESS_INTERVAL_MS = 15_000;
 
 const command = new Command('npm run compare --')
