@@ -1,4 +1,4 @@
-/** Tries the rule of terminal/outputs.ts on every option that writes. */
+/** Tries the rule of base/output.ts on every option that writes. */
 
 import { spawnSync } from 'node:child_process';
 import {
@@ -10,6 +10,7 @@ import {
   readdirSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -128,7 +129,7 @@ function projectWith(files = {}) {
 const contentsOf = (folder: string) =>
   Object.fromEntries(
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((path) => statSync(join(folder, path)).isFile())
+      .filter((path) => statSync(join(folder, path), { throwIfNoEntry: false })?.isFile())
       .map((path) => [path.replaceAll('\\', '/'), readFileSync(join(folder, path), 'utf8')]),
   );
 
@@ -171,8 +172,13 @@ describe.each(WRITERS)(
       const foreignFiles = isSlow
         ? [written.find((path) => !path.endsWith('.ndjson'))!]
         : samplesOf(written);
-      for (const path of [...foreignFiles, ...others])
-        expectRefusal(projectWith({ [path]: '{"by":"hand"}\n' }), args, path, 'is not');
+      const earlierFiles = contentsOf(cwd);
+      for (const path of [...foreignFiles, ...others]) {
+        const foreignFile = { [path]: '{"by":"hand"}\n' };
+        expectRefusal(projectWith(foreignFile), args, path, 'is not');
+        if (written.length > 1)
+          expectRefusal(projectWith({ ...earlierFiles, ...foreignFile }), args, path, 'is not');
+      }
 
       if (isSlow) return;
       const emptied = projectWith(Object.fromEntries(written.map((path) => [path, ''])));
@@ -181,6 +187,65 @@ describe.each(WRITERS)(
     });
   },
 );
+
+const MAELSTROM = ['drive', '--maelstrom', '--out', 'out', '--', process.execPath, 'node.cjs'];
+
+describe('a link at a path that paxcheck has chosen is refused', { tags: 'needs-symlinks' }, () => {
+  test.each([
+    ['vectors --out out', 'out/vectors.md', 'mine/empty'],
+    ['vectors --out out', 'out/acceptor.json', 'mine/missing'],
+    ['vectors --out out', 'out/fixtures', 'mine'],
+    ['vectors --out out', 'out/schema', 'mine/missing'],
+    ['traces --out out', 'out/rejected', 'mine'],
+    [MAELSTROM, 'out/history.edn', 'mine/missing'],
+    [MAELSTROM, 'out/round-1', 'mine'],
+    [`${SEARCH} --checkpoint out`, 'out/states-0-0.bin', 'mine/missing'],
+    [`${CLUSTER} --save out/bug`, 'out/bug-short', 'mine/missing'],
+    ['convert run.ndjson --to tla --spec out/Out.tla', 'out/Out.cfg', 'mine/empty'],
+  ])('%s, with %s leading to %s', (command, link, target) => {
+    const cwd = projectWith({ 'mine/empty': '', 'out/notes': 'mine' });
+    symlinkSync(join(cwd, target), join(cwd, link));
+    const args = typeof command === 'string' ? command.split(' ') : command;
+    expectRefusal(cwd, args, link, 'is a symbolic link');
+  });
+});
+
+describe('a file that appears after the first check is kept', () => {
+  const MODULE = '--module planting.mjs';
+
+  test.each([
+    [`${CLUSTER.replace('--module liar.mjs', MODULE)} --save out`, 'liar.mjs', 'UNSAFE'],
+    [`${CLUSTER.replace('--module liar.mjs', MODULE)} --save-trace out`, 'liar.mjs', 'UNSAFE'],
+    [`learn ${MODULE} --ballots 2 --values 1 --dot out`, 'acceptor.mjs', 'DEVIATES'],
+    [`explore ${MODULE} --graph out`, 'model.mjs', 'CONFORMS'],
+  ] as const)('%s', (command, module, verdict) => {
+    const planting = `(await import('node:fs')).writeFileSync('out', 'mine');`;
+    const cwd = projectWith({ 'planting.mjs': `${planting}\n${INPUTS[module].toString()}` });
+    const { status, stdout, stderr } = run(cwd, command.split(' '));
+    expect(stderr).toContain('would replace out');
+    expect(stdout).toContain(verdict);
+    expect([status, contentsOf(cwd).out]).toEqual([64, 'mine']);
+  });
+
+  test.each(['history.edn', 'report.html'])('drive --maelstrom, with %s', (name) => {
+    const path = `out/${name}`;
+    const node = `const fs = require('node:fs');
+      fs.writeFileSync('${path}', 'mine');
+      require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+        const { src, dest, body } = JSON.parse(line);
+        const type = body.type === 'init' ? 'init_ok' : 'error';
+        console.log(JSON.stringify({ src: dest, dest: src, body: { type, code: 11, in_reply_to: body.msg_id } }));
+      });`;
+    const cwd = projectWith({ 'node.cjs': node });
+    const { status, stdout, stderr } = run(
+      cwd,
+      MAELSTROM.toSpliced(2, 0, '--time-limit', '1', '--node-count', '1'),
+    );
+    expect(stderr.replaceAll('\\', '/')).toContain(`would replace ${path}`);
+    expect(stdout).toContain('INCONCLUSIVE');
+    expect([status, contentsOf(cwd)[path]]).toEqual([64, 'mine']);
+  });
+});
 
 test('a command can be repeated with its output inside its input folder', () => {
   const cwd = projectWith();
@@ -220,8 +285,15 @@ test("traces and vectors refuse a project's own manifest and README", () => {
   expectRefusal(cwd, ['vectors', '--out', '.'], 'README.md', 'is not');
 });
 
+test("a vector file does not make a user's fixture beside it replaceable", () => {
+  const cwd = projectWith({ 'out/fixtures/expected.json': '{"runs":[]}' });
+  cpSync('traces/vectors/acceptor.json', join(cwd, 'out/acceptor.json'));
+  expectRefusal(cwd, ['vectors', '--out', 'out'], 'out/fixtures/expected.json', 'is not');
+});
+
 test('vectors replaces the companions of its files, and goes on after an interruption', () => {
-  const cwd = projectWith({ 'out/vectors.md': 'an older specification' });
+  const older = '# Test vectors: `paxos-vectors`, version 1\n\nAn older specification.\n';
+  const cwd = projectWith({ 'out/vectors.md': older });
   cpSync('traces/vectors/acceptor.json', join(cwd, 'out/acceptor.json'));
   expect(run(cwd, ['vectors', '--out', 'out']).status).toBe(0);
   // An interruption can leave the companions without any vector file.

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../testing/temporary-folder.js';
@@ -61,6 +61,24 @@ test('refuses to replace any other trace, and then deletes nothing', () => {
   });
   expect(() => writeCorpus(folder, CORPUS)).toThrow('not listed in a manifest');
   expect(readdirSync(join(folder, 'rejected'))).toHaveLength(2);
+});
+
+test('refuses to replace other content at a path that its manifest lists', () => {
+  const folder = folderWith({
+    'rejected/a.ndjson': 'mine',
+    'manifest.json': manifestOf('rejected/a.ndjson'),
+  });
+  expect(() => writeCorpus(folder, CORPUS)).toThrow('not listed in a manifest');
+});
+
+test('deletes no trace through a link to a folder', { tags: 'needs-symlinks' }, () => {
+  const folder = folderWith({
+    'archive/old.ndjson': 'abc',
+    'manifest.json': manifestOf('accepted/old.ndjson'),
+  });
+  symlinkSync('archive', join(folder, 'accepted'));
+  writeCorpus(folder, CORPUS);
+  expect(readdirSync(join(folder, 'archive'))).toEqual(['old.ndjson']);
 });
 
 test('goes on after an interruption, which leaves traces without a manifest', () => {

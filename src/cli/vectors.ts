@@ -3,10 +3,11 @@
  * those of the user's model. The output is byte-for-byte reproducible.
  */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
+import { outputIn } from '../base/output.js';
 import { UsageError } from '../base/usage-error.js';
 import { fixtureTexts } from '../vectors/fixtures/fixtures.js';
 import { VECTORS_README } from '../vectors/readme.js';
@@ -15,16 +16,11 @@ import { VECTOR_FILE_IDS } from '../vectors/vectors.js';
 import type { ModelVectorRequest } from './init/model-vectors.js';
 import { type HelpPage, withHelp } from './terminal/help.js';
 import { collectRepeated, integerParser, parseMemorySize } from './terminal/options.js';
-import { type OutputKind, companionKind, jsonKind, markedKind } from './terminal/output-kinds.js';
-import {
-  checkOutputs,
-  isEarlierOutput,
-  namesInFolder,
-  outputsInFolder,
-} from './terminal/outputs.js';
+import { checkOutputs } from './terminal/outputs.js';
 import { print } from './terminal/print.js';
-import { outFolderGuard } from './terminal/save-text.js';
+import { saveFolder } from './terminal/save-text.js';
 import { packagePath, vectorSpecTexts } from './terminal/shipped.js';
+import { vectorKindOf } from './vector-kinds.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -55,62 +51,22 @@ export const companionTexts = (): Map<string, string> =>
     ...[...fixtureTexts()].map(([path, text]) => [`fixtures/${path}`, text] as const),
   ]);
 
-const VECTOR_FILE = jsonKind('a file of test vectors', 'paxos-vectors');
-const README = markedKind(
-  'the README',
-  'vectors',
-  /^# (Paxos test vectors|Test vectors from a model)\s[^]*paxcheck vectors/,
-);
-
-/** An interrupted command may have written no vectors yet, but it writes the README first. */
-const isVectorFolder = (folder: string): boolean =>
-  isEarlierOutput(join(folder, 'README.md'), README) ||
-  [folder, join(folder, 'colocated')].some((parent) =>
-    namesInFolder(parent, /\.json$/).some((name) =>
-      isEarlierOutput(join(parent, name), VECTOR_FILE),
-    ),
-  );
-
-/** Throws UsageError if one of these paths in the folder must not be replaced. */
-function checkFolder(folder: string, paths: readonly string[]): void {
-  const companion = companionKind(isVectorFolder(folder), 'vectors');
-  const kindOf = (path: string): OutputKind => {
-    if (path === 'README.md') return README;
-    return /^(vectors\.md$|schema\/|fixtures\/)/.test(path) ? companion : VECTOR_FILE;
-  };
-  checkOutputs(
-    outputsInFolder(
-      '--out',
-      folder,
-      paths.map((path) => [path, kindOf(path)]),
-    ),
-    [],
-  );
-}
-
-const writeInto = (folder: string, path: string, text: string): void =>
-  outFolderGuard(folder)(() => {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  });
-
 const summaryOf = ({ id, groups }: VectorFile, text: string): FileSummary => ({
   file: `${id}.json`,
   cases: groups.flatMap((group) => group.cases).length,
   bytes: Buffer.byteLength(text),
 });
 
-function copyVectorFile(folder: string, id: string): FileSummary {
-  const text = readFileSync(packagePath(`traces/vectors/${id}.json`), 'utf8');
-  writeInto(folder, `${id}.json`, text);
-  return summaryOf(JSON.parse(text) as VectorFile, text);
-}
-
 function writeVectors(folder: string): FileSummary[] {
-  const companions = companionTexts();
-  checkFolder(folder, [...companions.keys(), ...VECTOR_FILE_IDS.map((id) => `${id}.json`)]);
-  for (const [path, text] of companions) writeInto(folder, path, text);
-  return VECTOR_FILE_IDS.map((id) => copyVectorFile(folder, id));
+  const texts = companionTexts();
+  const summaries: FileSummary[] = [];
+  for (const id of VECTOR_FILE_IDS) {
+    const text = readFileSync(packagePath(`traces/vectors/${id}.json`), 'utf8');
+    texts.set(`${id}.json`, text);
+    summaries.push(summaryOf(JSON.parse(text) as VectorFile, text));
+  }
+  saveFolder('--out', folder, texts, vectorKindOf);
+  return summaries;
 }
 
 function printResult(
@@ -136,12 +92,15 @@ async function writeModelVectors(
   module: string,
   request: ModelVectorRequest,
 ): Promise<{ files: FileSummary[]; summaryLines: readonly string[] }> {
-  checkFolder(folder, ['README.md', ...vectorSpecTexts().map(([path]) => path)]);
+  // Only the search shows which nodes get a file.
+  const knownPaths = ['README.md', ...vectorSpecTexts().map(([path]) => path)];
+  checkOutputs(
+    knownPaths.map((path) => outputIn('--out', folder, path, vectorKindOf(path))),
+    [],
+  );
   const { modelVectorFiles } = await import('./init/model-vectors.js');
   const { texts, nodes, summaryLines } = await modelVectorFiles(module, request);
-  // Only the search has shown which nodes get a file.
-  checkFolder(folder, [...texts.keys()]);
-  for (const [path, text] of texts) writeInto(folder, path, text);
+  saveFolder('--out', folder, texts, vectorKindOf);
   const files = nodes.flatMap(({ file, ...facts }) =>
     file === undefined ? [] : { ...summaryOf(file, texts.get(`${file.id}.json`)!), ...facts },
   );

@@ -21,7 +21,6 @@ import {
   MAX_THREADS,
   integerParser,
 } from '../terminal/options.js';
-import { traceKind } from '../terminal/output-kinds.js';
 import { checkOutputs } from '../terminal/outputs.js';
 import { print, printError } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
@@ -39,7 +38,7 @@ import {
 import { finishReport } from './formats.js';
 import { keepFindings } from './keep-findings.js';
 import { printKnownFailures } from './known-failures.js';
-import { OrderFile } from './order-file.js';
+import { LINEARIZED_TRACE, OrderFile } from './order-file.js';
 import { CheckRun } from './run.js';
 import { checkModuleOptions, INPUT_OPTIONS } from './runs/input-options.js';
 import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
@@ -130,10 +129,7 @@ type CheckCommandOptions = ReturnType<ReturnType<typeof defineCheckCommand>['opt
 export const checkCommand = () =>
   withHelp(defineCheckCommand(), HELP).action(async (files, options, command) => {
     checkModuleOptions(options);
-    checkOutputs(
-      [{ option: '--linearize', file: options.linearize, kind: traceKind('check') }],
-      inputPathsOf(command),
-    );
+    checkOutputs([{ ...LINEARIZED_TRACE, file: options.linearize }], inputPathsOf(command));
     const format = options.json ? 'json' : options.format;
     const strict = options.strict === true;
     // The reader loads a schema validator, for which other checks should not wait.

@@ -102,6 +102,14 @@ describe('the output file of --linearize', () => {
     ]);
   });
 
+  it('keeps a file that has appeared during the check', () => {
+    const file = new OrderFile(tempFilePath('order'));
+    appendTrace(file, buildTrace(prepare(1)));
+    writeFileSync(tempFilePath('order'), 'precious');
+    expect(() => file.save()).toThrow('would replace');
+    expect(readFileSync(tempFilePath('order'), 'utf8')).toBe('precious');
+  });
+
   it('writes through a symbolic link to its target', { tags: 'needs-symlinks' }, () => {
     writeFileSync(tempFilePath('real'), '');
     symlinkSync(tempFilePath('real'), tempFilePath('link'));

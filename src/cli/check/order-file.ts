@@ -4,30 +4,27 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  ftruncateSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, ftruncateSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Output, requireReplaceable } from '../../base/output.js';
+import { openInPlace, resolveOutputPaths } from '../../base/target-file.js';
 import { type FileGuard, UsageError, fileGuard } from '../../base/usage-error.js';
 import type { OrderedEventConsumer } from '../../check/types/profile.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';
-import { markTrace } from '../terminal/output-kinds.js';
 import { writeWhole } from '../terminal/print.js';
-import { openInPlace, resolveOutputPaths } from '../terminal/target-file.js';
+import { replaceTarget } from '../terminal/save-text.js';
+import { markTrace, traceKind } from '../terminal/trace-output.js';
+
+export const LINEARIZED_TRACE = { option: '--linearize', kind: traceKind('check') };
 
 const CHUNK_BYTES = 1 << 20;
 /** The largest event count that a trace header may declare. */
 const MAX_EVENTS = 2 ** 31 - 1;
 
 export class OrderFile implements OrderedEventConsumer {
+  private readonly output: Output;
   private readonly guard: FileGuard;
   private readonly target: string;
   private readonly isDeviceOrPipe: boolean;
@@ -48,6 +45,7 @@ export class OrderFile implements OrderedEventConsumer {
 
   /** Throws UsageError if the file cannot be written. */
   constructor(file: string) {
+    this.output = { ...LINEARIZED_TRACE, file };
     this.guard = fileGuard(
       ({ code }) => `The --linearize file ${file} cannot be written (${code}).`,
       'choose a file in an existing, writable folder',
@@ -107,7 +105,7 @@ export class OrderFile implements OrderedEventConsumer {
     this.guard(() => {
       if (this.isDeviceOrPipe) this.copyToTarget();
       this.close();
-      if (!this.isDeviceOrPipe) renameSync(this.tempPath, this.target);
+      if (!this.isDeviceOrPipe) replaceTarget(this.output, this.target, this.tempPath);
     });
     this.remove();
   }
@@ -125,6 +123,7 @@ export class OrderFile implements OrderedEventConsumer {
 
   private copyToTarget(): void {
     const chunk = Buffer.alloc(CHUNK_BYTES);
+    requireReplaceable(this.output);
     const target = openInPlace(this.target);
     for (let offset = 0; offset < this.bytesWritten;) {
       const bytes = readSync(this.descriptor, chunk, 0, CHUNK_BYTES, offset);

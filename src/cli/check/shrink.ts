@@ -12,10 +12,10 @@ import type { Trace } from '../../trace/trace.js';
 import { isRegister } from '../../trace/wire/profiles.js';
 import { writeTrace } from '../../trace/write.js';
 import { type HelpPage, withHelp } from '../terminal/help.js';
-import { markTrace, traceKind } from '../terminal/output-kinds.js';
 import { checkOutputs } from '../terminal/outputs.js';
 import { printError } from '../terminal/print.js';
 import { saveResult } from '../terminal/save-text.js';
+import { markTrace, traceKind } from '../terminal/trace-output.js';
 import { inputPathsOf } from '../terminal/wildcards.js';
 import {
   type InputOptions,
@@ -26,6 +26,8 @@ import {
 import { describePaths, loadRuns } from './runs/load-runs.js';
 import { withoutImpactSearch } from './runs/run.js';
 import { shrinkHistory } from './runs/shrink-history.js';
+
+const SHRUNK_TRACE = { option: '--output', kind: traceKind('shrink') };
 
 const HELP: HelpPage = {
   examples: [
@@ -56,14 +58,11 @@ export const shrinkCommand = () =>
       .addOption(INPUT_OPTIONS.line),
     HELP,
   ).action(async (files, { output, ...inputOptions }, command) => {
-    checkOutputs(
-      [{ option: '--output', file: output, kind: traceKind('shrink') }],
-      inputPathsOf(command),
-    );
+    checkOutputs([{ ...SHRUNK_TRACE, file: output }], inputPathsOf(command));
     const { original, minimized } = await shrinkFirstViolation(files, inputOptions);
     const text = markTrace(writeTrace(minimized.header, minimized.events), 'shrink', output);
     if (output === undefined) process.stdout.write(text);
-    else saveResult(output, text);
+    else saveResult({ ...SHRUNK_TRACE, file: output }, text);
     printError(
       `Kept ${minimized.events.length} of ${plural(minimized.whole, 'event')}. ` +
         `${toPrintable(formatPlace(original, minimized.finding.line))} violates ` +

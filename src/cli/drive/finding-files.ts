@@ -1,6 +1,8 @@
 /** Keeps the files of `--save` and `--save-trace` up to date while a cluster is tested. */
 
 import { existsSync } from 'node:fs';
+import { type Output, type OutputKind, derivedOutput, isTaken } from '../../base/output.js';
+import { isStream } from '../../base/target-file.js';
 import {
   type ClusterReport,
   type Schedule,
@@ -12,16 +14,23 @@ import {
   unresolvedOf,
 } from '../../drive/drive.js';
 import { isScheduleText } from '../../schedule/schedule-file.js';
-import { type OutputKind, markTrace, traceKind } from '../terminal/output-kinds.js';
-import type { Output } from '../terminal/outputs.js';
 import { discardResult, saveResult } from '../terminal/save-text.js';
-import { isStream } from '../terminal/target-file.js';
+import { markTrace, traceKind } from '../terminal/trace-output.js';
 
 /** Users write schedules too. One that records a failure also shows its writer by `implementation`. */
 const SCHEDULE: OutputKind = {
   description: 'marked as a schedule of "paxcheck drive"',
   matchesStart: (text) => isScheduleText(text) && /"(savedBy|implementation)":/.test(text),
 };
+
+/** `file` is the option's own value, `namedFile`, or a name that paxcheck has derived from it. */
+const outputsOfOption =
+  (option: string, kind: OutputKind) =>
+  (namedFile: string, file: string): Output =>
+    file === namedFile ? { option, file, kind } : derivedOutput(option, file, kind);
+
+export const scheduleOutput = outputsOfOption('--save', SCHEDULE);
+const traceOutput = outputsOfOption('--save-trace', traceKind('drive'));
 
 /** Returns the text of a file for `--save`. */
 export const markedSchedule = ({ format, version, ...fields }: Schedule): string =>
@@ -46,21 +55,20 @@ export function findingOutputs({
 }: FindingOptions): Output[] {
   const findingCount = keepGoing === true || knownFailures !== undefined ? MAX_FINDINGS : 1;
   const outputsOf = (
-    option: string,
+    outputOf: typeof scheduleOutput,
     file: string | undefined,
-    kind: OutputKind,
     count: number,
   ): Output[] => {
     if (file === undefined) return [];
     const furtherFiles = Array.from({ length: count }, (_, index) => numberedFile(file, index))
       .flatMap((numbered) => [numbered, shortRunFile(numbered)])
-      .filter((name) => name !== file && existsSync(name));
-    return [file, ...furtherFiles].map((name) => ({ option, file: name, kind }));
+      .filter((name) => name !== file && isTaken(name));
+    return [file, ...furtherFiles].map((name) => outputOf(file, name));
   };
   return [
     // The schedule of a node's error follows those of the findings.
-    ...outputsOf('--save', save, SCHEDULE, findingCount + 1),
-    ...outputsOf('--save-trace', saveTrace, traceKind('drive'), findingCount),
+    ...outputsOf(scheduleOutput, save, findingCount + 1),
+    ...outputsOf(traceOutput, saveTrace, findingCount),
   ];
 }
 
@@ -69,8 +77,10 @@ export const savedFindingsOf = ({
   findings,
 }: ClusterReport): ClusterReport['findings'] => (keptGoing ? findings : findings.slice(0, 1));
 
+type Entry = readonly [output: Output, text: string];
+
 export class FindingFiles {
-  private readonly savedTexts = new Map<string, string>();
+  private readonly savedEntries = new Map<string, Entry>();
 
   constructor(
     private readonly scheduleFile: string | undefined,
@@ -80,36 +90,42 @@ export class FindingFiles {
   /** A pipe or device cannot take back what it has received, so it gets only the final findings. */
   save(report: ClusterReport, stage: 'interim' | 'final'): void {
     const entries = this.entriesFor(report);
-    for (const [file, text] of entries) {
-      const isCurrent = this.savedTexts.get(file) === text && existsSync(file);
+    for (const [output, text] of entries) {
+      const { file } = output;
+      const [, savedText] = this.savedEntries.get(file) ?? [];
+      const isCurrent = savedText === text && existsSync(file);
       if (isCurrent || (stage === 'interim' && isStream(file))) continue;
-      if (saveResult(file, text)) this.savedTexts.set(file, text);
+      if (saveResult(output, text)) this.savedEntries.set(file, [output, text]);
     }
     // Two failures may turn out to be the same once they are shrunk.
-    for (const file of this.savedTexts.keys()) {
-      if (entries.some(([current]) => current === file)) continue;
-      discardResult(file);
-      this.savedTexts.delete(file);
+    for (const [file, [output]] of this.savedEntries) {
+      if (entries.some(([current]) => current.file === file)) continue;
+      discardResult(output);
+      this.savedEntries.delete(file);
     }
   }
 
-  private entriesFor(report: ClusterReport): [file: string, text: string][] {
+  private entriesFor(report: ClusterReport): Entry[] {
     const { scheduleFile, traceFile } = this;
-    const entries: [string, string][] = [];
+    const entries: Entry[] = [];
     for (const [index, finding] of savedFindingsOf(report).entries()) {
-      const runsFor = (file: string | undefined): ReturnType<typeof filesOfRuns> => {
-        if (file === undefined) return [];
+      const runsFor = (file: string): ReturnType<typeof filesOfRuns> => {
         const numbered = numberedFile(file, index);
         return isStream(file) ? [[numbered, finding]] : filesOfRuns(finding, numbered);
       };
-      for (const [file, run] of runsFor(scheduleFile))
-        entries.push([file, markedSchedule(recordedScheduleOf(run, report))]);
-      for (const [file, run] of runsFor(traceFile))
-        entries.push([file, markTrace(run.trace, 'drive', file)]);
+      if (scheduleFile !== undefined)
+        for (const [file, run] of runsFor(scheduleFile))
+          entries.push([
+            scheduleOutput(scheduleFile, file),
+            markedSchedule(recordedScheduleOf(run, report)),
+          ]);
+      if (traceFile !== undefined)
+        for (const [file, run] of runsFor(traceFile))
+          entries.push([traceOutput(traceFile, file), markTrace(run.trace, 'drive', file)]);
     }
     const unresolved = unresolvedOf(report)?.schedule;
     if (scheduleFile !== undefined && unresolved !== undefined)
-      entries.push([scheduleFile, markedSchedule(unresolved)]);
+      entries.push([scheduleOutput(scheduleFile, scheduleFile), markedSchedule(unresolved)]);
     return entries;
   }
 }

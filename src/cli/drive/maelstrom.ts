@@ -1,10 +1,11 @@
 /** `paxcheck drive --maelstrom`: tests nodes that speak Maelstrom's protocol, without an adapter. */
 
-import { accessSync, constants, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { count, plural } from '../../base/base.js';
+import { type Output, markedKind, outputIn, removeIfOurs } from '../../base/output.js';
 import { writingBelow } from '../../base/temp-error.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
 import {
@@ -15,10 +16,10 @@ import {
   composeMaelstromReport,
   describeMaelstromReport,
   driveMaelstrom,
+  maelstromRunOutputs,
   maelstromSubjectReport,
   resolveOptions,
 } from '../../drive/drive.js';
-import { isFile } from '../../inputs/paths.js';
 import { htmlFormat } from '../../report/formats/subject-formats.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import {
@@ -28,13 +29,6 @@ import {
   parseNonNegative,
   parsePositive,
 } from '../terminal/options.js';
-import { companionKind, markedKind } from '../terminal/output-kinds.js';
-import {
-  type Output,
-  isEarlierOutput,
-  namesInFolder,
-  outputsInFolder,
-} from '../terminal/outputs.js';
 import { printError } from '../terminal/print.js';
 import { hasFailedToSave, saveResult, tryWriting } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
@@ -167,26 +161,13 @@ export function prepareMaelstromRun(
   return { ...options, out: createOutputFolder(commandOptions.out) };
 }
 
-const MESSAGE_LOG = markedKind('a message log', 'drive', /^\{"atMs":[\d.]+,"round":1,"nodes":/);
 const REPORT = markedKind('a report', 'drive', /<meta name="generator" content="paxcheck /);
 
+const reportOutput = (folder: string): Output => outputIn('--out', folder, 'report.html', REPORT);
+
 /** Returns the files in the folder of `--out` that a run would replace or delete. */
-export function maelstromOutputs(folder: string | undefined): Output[] {
-  if (folder === undefined) return [];
-  // A history is in Jepsen's format, and a node's standard error in none.
-  const companion = companionKind(
-    isEarlierOutput(join(folder, 'messages.ndjson'), MESSAGE_LOG),
-    'drive',
-  );
-  const stderrFiles = namesInFolder(folder, /^round-\d+$/).flatMap((round) =>
-    namesInFolder(join(folder, round), /^n\d+\.log$/).map((name) => join(round, name)),
-  );
-  return outputsInFolder('--out', folder, [
-    ['messages.ndjson', MESSAGE_LOG],
-    ['report.html', REPORT],
-    ...['history.edn', ...stderrFiles].map((path) => [path, companion] as const),
-  ]);
-}
+export const maelstromOutputs = (folder: string | undefined): Output[] =>
+  folder === undefined ? [] : [reportOutput(folder), ...maelstromRunOutputs(folder)];
 
 function createOutputFolder(out: string | undefined): string {
   if (out === undefined) {
@@ -219,19 +200,19 @@ export async function driveMaelstromNodes(
   showProgress: (text: string) => void,
   keep: KeepFindings,
 ): Promise<DriveOutput> {
-  const reportFile = join(run.out, 'report.html');
+  const htmlReport = reportOutput(run.out);
   // If a node fails, the report of an earlier run must not remain beside this run's files.
-  if (isFile(reportFile)) rmSync(reportFile);
+  removeIfOurs(htmlReport);
   const finish = (result: MaelstromResult, signal?: NodeJS.Signals): DriveOutput => {
     const found = composeMaelstromReport(
       result,
       basename(adapterFile(command)),
-      reportFile,
+      htmlReport.file,
       textOptions.hasKnownFailures,
     );
     const report = signal === undefined ? found : asInterrupted(found, signal);
     const subject = maelstromSubjectReport(report, textOptions);
-    saveResult(report.files.report, `${htmlFormat(VERSION).report(subject)}\n`);
+    saveResult(htmlReport, `${htmlFormat(VERSION).report(subject)}\n`);
     return {
       report,
       subject,

@@ -1,6 +1,8 @@
 /** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
 
 import { Option } from '@commander-js/extra-typings';
+import { requireReplaceable } from '../../base/output.js';
+import { openInPlace } from '../../base/target-file.js';
 import { fileGuard } from '../../base/usage-error.js';
 import { SUITE_DEFAULTS, limitModuleCalls, strayModuleError } from '../../drive/drive.js';
 import { toPrintable } from '../../trace/parse/show.js';
@@ -11,11 +13,9 @@ import {
   parsePositive,
   integerParser,
 } from '../terminal/options.js';
-import type { Output } from '../terminal/outputs.js';
 import { printError, writeWhole } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
-import { openInPlace } from '../terminal/target-file.js';
 import { unlessUserCodeFails } from '../terminal/user-work.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
@@ -112,16 +112,16 @@ export async function withSuiteOptions<T>(
   }
 }
 
-export const transcriptOutput = (file: string | undefined): Output => ({
+export const TRANSCRIPT = {
   option: '--transcript',
-  file,
   kind: {
     description: 'a transcript of paxcheck',
-    matchesStart: (text) => /^\{"command":\{"id":\d+,"command":"/.test(text),
+    matchesStart: (text: string) => /^\{"command":\{"id":\d+,"command":"/.test(text),
   },
-});
+};
 
 function openTranscript(file: string): { writeLine: (line: string) => void; close: () => void } {
+  requireReplaceable({ ...TRANSCRIPT, file });
   const { descriptor, close } = fileGuard(
     ({ message }) => `Cannot write the transcript to ${file}: ${message}`,
     'Pass --transcript a file in an existing, writable folder.',

@@ -55,7 +55,8 @@ describe('explore --graph', () => {
 
   it('leaves the old file unchanged and no temporary file if the graph is too large', () => {
     const file = join(folder, 'graph.dot');
-    writeFileSync(file, 'old');
+    const oldGraph = 'digraph paxcheck { old }';
+    writeFileSync(file, oldGraph);
     expect(() => saveGraph(protocol, 'none', file, undefined, { maxStates: 10 })).toThrow(
       LimitError,
     );
@@ -66,12 +67,12 @@ describe('explore --graph', () => {
     expect(() => saveGraph(protocol, 'none', file, undefined, { interrupted })).toThrow(
       'time limit',
     );
-    expect(readFileSync(file, 'utf8')).toBe('old');
+    expect(readFileSync(file, 'utf8')).toBe(oldGraph);
     expect(readdirSync(folder)).toEqual(['graph.dot']);
   });
 
   it('follows a symbolic link', { tags: 'needs-symlinks' }, () => {
-    writeFileSync(join(folder, 'real'), 'old');
+    writeFileSync(join(folder, 'real'), '');
     symlinkSync(join(folder, 'real'), join(folder, 'link'));
     saveGraph(protocol, 'full', join(folder, 'link'));
     expect(readFileSync(join(folder, 'real'), 'utf8')).toContain('paxcheck-graph');

@@ -14,6 +14,7 @@ import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { type DescribedGraph, graphDot, graphNdjson } from '../../report/explore/graph-export.js';
 import { printError } from '../terminal/print.js';
 import { inChunks, savePieces } from '../terminal/save-text.js';
+import { STATE_GRAPH } from './explore-outputs.js';
 import { type SearchLimitOptions, runInterruptibly, withSearchLimits } from './search-limits.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
@@ -73,6 +74,6 @@ export function writeGraph<S, A>(
       yield chunk;
     }
   }
-  savePieces(file, chunksWithinLimits());
+  savePieces({ ...STATE_GRAPH, file }, chunksWithinLimits());
   return { format, states: graph.states.length, edges: graph.edges.length };
 }

@@ -15,12 +15,13 @@ import { describeExploration } from '../../report/explore/explore-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import { markTrace } from '../terminal/output-kinds.js';
 import { print, printError } from '../terminal/print.js';
 import { saveResult } from '../terminal/save-text.js';
 import { chooseExitCode } from '../terminal/strict-note.js';
 import { paintVerdict } from '../terminal/terminal.js';
+import { markTrace } from '../terminal/trace-output.js';
 import type { ExploreOptions } from './explore-options.js';
+import { COUNTEREXAMPLE } from './explore-outputs.js';
 import { formatExploreCommand } from './repeat-command.js';
 
 /** Serializes the counterexample as a trace, or returns undefined if there is no violation. */
@@ -44,7 +45,7 @@ function modelRunsJson<R extends AnyRun>(report: ExploreReport<R>): string | und
 function saveCounterexample(text: string | undefined, file: string): void {
   if (text === undefined)
     printError(`paxcheck: No counterexample was found, so ${file} was not written.`);
-  else saveResult(file, markTrace(text, 'explore', file));
+  else saveResult({ ...COUNTEREXAMPLE, file }, markTrace(text, 'explore', file));
 }
 
 /**

@@ -3,13 +3,12 @@
  * for single-decree Paxos, Multi-Paxos or a register.
  */
 
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { type Outcome, exitCodeOf } from '../../base/exit-code.js';
-import { UsageError, fileGuard } from '../../base/usage-error.js';
+import { markedKind } from '../../base/output.js';
+import { UsageError } from '../../base/usage-error.js';
 import { mutantsOf } from '../../engine/paxos/model-config.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import { SolverMissing, z3Solver } from '../../prove/formula/z3.nodejs.js';
@@ -27,11 +26,9 @@ import {
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
 import { type HelpPage, withHelp } from '../terminal/help.js';
 import { parsePositive } from '../terminal/options.js';
-import { markedKind } from '../terminal/output-kinds.js';
-import { checkOutputs, outputsInFolder } from '../terminal/outputs.js';
 import { print, printError } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
-import { saveText } from '../terminal/save-text.js';
+import { saveFolder } from '../terminal/save-text.js';
 import { paint } from '../terminal/terminal.js';
 import { protocolOption } from '../terminal/usage-hints.js';
 import { requireMutant } from './exploration.js';
@@ -256,17 +253,6 @@ function writeObligations(system: System, quorumRule: QuorumRule, folder: string
     name: `${String(index + 1).padStart(3, '0')}-${obligation.id.replace(/[^A-Za-z0-9]+/g, '-')}.smt2`,
     text: `${OBLIGATION_MARK}\n${smtOf(obligation, sortNamesFor(quorumRule, system))}`,
   }));
-  checkOutputs(
-    outputsInFolder(
-      '--smt2',
-      folder,
-      files.map(({ name }) => [name, OBLIGATION]),
-    ),
-    [],
-  );
-  fileGuard(
-    ({ code }) => `Cannot write to the folder ${folder} (${code}).`,
-    'Pass a writable folder to --smt2.',
-  )(() => mkdirSync(folder, { recursive: true }));
-  for (const { name, text } of files) saveText(join(folder, name), text);
+  const texts = new Map(files.map(({ name, text }) => [name, text]));
+  saveFolder('--smt2', folder, texts, () => OBLIGATION);
 }

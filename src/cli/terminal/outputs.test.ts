@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { listFolder } from '../../trace/files/folder.js';
-import { markTrace, traceKind } from './output-kinds.js';
 import { checkOutputs } from './outputs.js';
+import { markTrace, traceKind } from './trace-output.js';
 
 let folder = '';
 const pathOf = (name: string) => join(folder, name);

@@ -1,11 +1,29 @@
 /** Writes the output files named on the command line. */
 
-import { appendFileSync, copyFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import {
+  type Output,
+  type OutputKind,
+  createSubfolders,
+  derivedOutput,
+  outputIn,
+  removeIfOurs,
+  requireReplaceable,
+} from '../../base/output.js';
+import { openInPlace, resolveOutputPaths } from '../../base/target-file.js';
 import { type FileGuard, UsageError, fileGuard } from '../../base/usage-error.js';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
 import { reportFailure } from './failure.js';
+import { checkOutputs } from './outputs.js';
 import { writeWhole } from './print.js';
-import { openInPlace, resolveOutputPaths } from './target-file.js';
 
 const guardFor = (file: string): FileGuard =>
   fileGuard(
@@ -13,14 +31,24 @@ const guardFor = (file: string): FileGuard =>
     'Choose a file in an existing, writable folder.',
   );
 
-export const outFolderGuard = (folder: string): FileGuard =>
-  fileGuard(
-    ({ message }) => `Cannot write to ${folder}: ${message}`,
-    'Pass a writable folder to --out.',
-  );
+/** Writes a file atomically. Throws UsageError if that fails, or if the file is the user's. */
+export const saveText = (output: Output, text: string): void => savePieces(output, [text]);
 
-/** Writes a file atomically. Throws UsageError if that fails. */
-export const saveText = (file: string, text: string): void => savePieces(file, [text]);
+/** Creates the folder and writes its files, or none if one of them is the user's. Throws UsageError. */
+export function saveFolder(
+  option: string,
+  folder: string,
+  texts: ReadonlyMap<string, string>,
+  kindOf: (path: string) => OutputKind,
+): void {
+  const outputOf = (path: string): Output => outputIn(option, folder, path, kindOf(path));
+  checkOutputs([...texts.keys()].map(outputOf), []);
+  fileGuard(
+    ({ code }) => `Cannot write to ${folder} (${code}).`,
+    `Pass a writable folder to ${option}.`,
+  )(() => mkdirSync(folder, { recursive: true }));
+  for (const [path, text] of texts) saveText(outputOf(path), text);
+}
 
 const failedSaves = new Map<string, UsageError>();
 
@@ -41,13 +69,19 @@ export function tryWriting(file: string, write: () => void): boolean {
 }
 
 /** Saves a file that accompanies a report, as `tryWriting` describes. */
-export const saveResult = (file: string, text: string): boolean =>
-  tryWriting(file, () => saveText(file, text));
+export const saveResult = (output: Output, text: string): boolean =>
+  tryWriting(output.file, () => saveText(output, text));
 
-/** Removes a file that `saveResult` wrote. A link to it stays. */
-export function discardResult(file: string): void {
-  tryWriting(file, () => rmSync(resolveOutputPaths(file).target, { force: true }));
+/** Removes a file that `saveResult` wrote. A link that the user named stays. */
+export function discardResult(output: Output): void {
+  tryWriting(output.file, () =>
+    removeIfOurs(atTarget(output, resolveOutputPaths(output.file).target)),
+  );
 }
+
+/** Returns the output as it is found once the links that the user named have been followed. */
+const atTarget = (output: Output, target: string): Output =>
+  output.folder === undefined ? derivedOutput(output.option, target, output.kind) : output;
 
 export const hasFailedToSave = (file: string): boolean => failedSaves.has(file);
 
@@ -73,7 +107,8 @@ export function appendSummary(formatSummary: (maxBytes: number) => string): void
  * Streams text to a file, which is replaced only when all of it is written. Throws UsageError if
  * it cannot be written, and propagates errors from `pieces`.
  */
-export function savePieces(file: string, pieces: Iterable<string>): void {
+export function savePieces(output: Output, pieces: Iterable<string>): void {
+  const { file } = output;
   const guard = guardFor(file);
   const writeTo = (path: string): void => {
     const { descriptor, close } = guard(() => openInPlace(path));
@@ -83,6 +118,8 @@ export function savePieces(file: string, pieces: Iterable<string>): void {
       guard(close);
     }
   };
+  requireReplaceable(output);
+  guard(() => createSubfolders(output));
   const { target, writePath } = guard(() => resolveOutputPaths(file));
   if (writePath === target) {
     writeTo(target);
@@ -92,13 +129,15 @@ export function savePieces(file: string, pieces: Iterable<string>): void {
   guard(() => writeFileSync(writePath, '', { flag: 'wx', mode }));
   try {
     writeTo(writePath);
-    guard(() => replaceFile(target, writePath));
+    guard(() => replaceTarget(output, target, writePath));
   } finally {
     rmSync(writePath, { force: true });
   }
 }
 
-function replaceFile(target: string, replacement: string): void {
+/** Moves a finished file into place. Throws UsageError if a user's file has appeared there. */
+export function replaceTarget(output: Output, target: string, replacement: string): void {
+  requireReplaceable(atTarget(output, target));
   try {
     renameSync(replacement, target);
   } catch {

@@ -3,7 +3,14 @@
  * linearizability while the run continues. Only the keys in use stay in memory.
  */
 
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync } from 'node:fs';
+import {
+  type Output,
+  createOutput,
+  derivedOutput,
+  markedKind,
+  requireReplaceable,
+} from '../../base/output.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import { checkLinearizability } from '../../check/linearizability/linearizability.js';
 import type { TracedEvent } from '../../trace/trace.js';
@@ -28,6 +35,15 @@ const ONLINE_LIMITS: Limits = { 'linearizability-steps': 50_000 };
 /** A search blocks the process, so the last check of a key gets fewer steps than `check` has. */
 const FINAL_LIMITS: Limits = { 'linearizability-steps': 2_000_000 };
 
+/** Jepsen orders these fields differently, and writes no initial value. */
+const HISTORY = markedKind(
+  'a history',
+  'drive',
+  /^\{:index 0, :time \d+, :process (\d+, :type :invoke, .*, :node "n\d+"|:nemesis, .*), :initial-value nil\}/,
+);
+
+export const historyOutput = (file: string): Output => derivedOutput('--out', file, HISTORY);
+
 export class History {
   violation: KeyViolation | undefined;
   /** The keys whose search for a linearization reached its limit. */
@@ -45,7 +61,7 @@ export class History {
     private readonly limits?: Limits,
     private readonly guardWrite = (_file: string, write: () => void): void => write(),
   ) {
-    writeFileSync(file, '');
+    closeSync(createOutput(historyOutput(file)));
   }
 
   /**
@@ -117,7 +133,10 @@ export class History {
   }
 
   flush(): void {
-    this.guardWrite(this.file, () => appendFileSync(this.file, this.unwrittenText));
+    this.guardWrite(this.file, () => {
+      requireReplaceable(historyOutput(this.file));
+      appendFileSync(this.file, this.unwrittenText);
+    });
     this.unwrittenText = '';
   }
 

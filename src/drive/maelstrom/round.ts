@@ -1,6 +1,5 @@
 /** One round: starts a fresh cluster, runs clients and faults on it, and checks it meanwhile. */
 
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RandomChoices } from '../../base/random-choices.js';
@@ -60,6 +59,7 @@ export class Round {
       onMessage: (event) => run.messageLog.record(event),
       onStderrLine: (node, line) => this.traces.addLine(node, line),
       stderrFolder: this.stderrFolder,
+      guardWrite: options.guardWrite,
     });
     const clients = new Clients(
       run,
@@ -102,7 +102,6 @@ export class Round {
     const { run, network, clients } = this;
     const startMs = run.nowMs();
     const beforeFaults = clients.periodCounts;
-    mkdirSync(this.stderrFolder, { recursive: true });
     run.messageLog.forget();
     run.messageLog.note(startMs, { round: this.number, nodes: network.nodeIds });
     const probe = new StoredDataProbe(network);

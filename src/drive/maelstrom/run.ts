@@ -1,10 +1,12 @@
 /** The state that all rounds of a Maelstrom test share. */
 
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { History } from './history.js';
-import { MessageLog } from './network/message-log.js';
+import { type Output, namesInFolder, removeIfOurs } from '../../base/output.js';
+import { History, historyOutput } from './history.js';
+import { MessageLog, messageLogOutput } from './network/message-log.js';
+import { stderrOutput } from './network/stderr-file.js';
 import { type MaelstromSettings, resolveOptions } from './options.js';
 import { newCounts } from './replies.js';
 import type { StderrTraceSummary } from './stderr-trace.js';
@@ -48,12 +50,9 @@ export class Run {
     this.settings = resolveOptions(options);
     const folder = options.out ?? mkdtempSync(join(tmpdir(), 'paxcheck-maelstrom-'));
     mkdirSync(folder, { recursive: true });
-    removeStderrFiles(folder);
-    this.files = {
-      folder,
-      history: join(folder, 'history.edn'),
-      messages: join(folder, 'messages.ndjson'),
-    };
+    // The files of an earlier run would look like this run's.
+    for (const output of stderrOutputsIn(folder)) removeIfOurs(output);
+    this.files = filesIn(folder);
     this.history = new History(this.files.history, options.limits, options.guardWrite);
     this.messageLog = new MessageLog(this.files.messages);
   }
@@ -86,11 +85,22 @@ export class Run {
   }
 }
 
-/** The files of an earlier run in the same folder would look like this run's. */
-function removeStderrFiles(folder: string): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    if (!entry.isDirectory() || !/^round-\d+$/.test(entry.name)) continue;
-    for (const name of readdirSync(join(folder, entry.name)))
-      if (/^n\d+\.log$/.test(name)) rmSync(join(folder, entry.name, name));
-  }
+const filesIn = (folder: string): MaelstromResult['files'] => ({
+  folder,
+  history: join(folder, 'history.edn'),
+  messages: join(folder, 'messages.ndjson'),
+});
+
+/** Every round writes `n0.log`, so even a round's folder without files is examined. */
+const stderrOutputsIn = (folder: string): Output[] =>
+  namesInFolder(folder, /^round-\d+$/).flatMap((round) => {
+    const roundFolder = join(folder, round);
+    const names = new Set(['n0.log', ...namesInFolder(roundFolder, /^n\d+\.log$/)]);
+    return [...names].map((name) => stderrOutput(roundFolder, name));
+  });
+
+/** Returns the files in the folder that a run would replace or delete. */
+export function maelstromRunOutputs(folder: string): Output[] {
+  const { history, messages } = filesIn(folder);
+  return [messageLogOutput(messages), historyOutput(history), ...stderrOutputsIn(folder)];
 }

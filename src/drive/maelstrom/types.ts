@@ -51,7 +51,7 @@ export interface MaelstromOptions {
   readonly onProgress?: ((progress: MaelstromProgress) => void) | undefined;
   /** Receives the result so far after each round, once there is a violation. */
   readonly onFindings?: (result: MaelstromResult) => void;
-  /** Wraps each write to the history's file. By default, a write that fails ends the run. */
+  /** Wraps the writes to the history and the creation of stderr files. By default, a failure ends the run. */
   readonly guardWrite?: (file: string, write: () => void) => void;
 }
 

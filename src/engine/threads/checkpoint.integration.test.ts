@@ -1,11 +1,12 @@
-import { appendFileSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { requireReplaceable } from '../../base/output.js';
 import { resultOf, startPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { ModelConfig } from '../paxos/model-config.js';
-import { readCheckpoint } from './checkpoint.nodejs.js';
+import { checkpointOutputs, readCheckpoint } from './checkpoint.nodejs.js';
 import { exploreConfig } from './threads.nodejs.js';
 
 let dir: string;
@@ -97,6 +98,24 @@ describe('a checkpointed search', () => {
         .sort(),
     ).toEqual(['checkpoint.json', 'states-n-0.bin', 'states-n-1.bin']);
   });
+
+  it('resumes and replaces the unmarked states of 0.10.0', async () => {
+    cpSync('src/engine/testing/checkpoint-0.10.0', dir, { recursive: true });
+    for (const output of checkpointOutputs(dir)) requireReplaceable(output);
+    const config = readCheckpoint(dir)!.recipe;
+    const { bytes: _, threads: _t, ...expected } = await exploreConfig(config, { threads: 1 });
+    expect(await exploreConfig(config, checkpointOptions(1))).toMatchObject(expected);
+    expect(readdirSync(dir)).not.toContain('states-0-0.bin');
+  });
+
+  it.each(['states-0-0.bin', 'states-0-7.bin', 'checkpoint.json', 'checkpoint.json.new'])(
+    "keeps a user's %s that has appeared since the command's first check",
+    async (name) => {
+      writeFileSync(join(dir, name), 'mine');
+      await exploreConfig({ acceptors: 3, ballots: 2, values: 2 }, checkpointOptions(1, false));
+      expect(readFileSync(join(dir, name), 'utf8')).toBe('mine');
+    },
+  );
 
   it('cannot be resumed with different bounds', async () => {
     await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);

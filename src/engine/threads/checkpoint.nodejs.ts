@@ -16,15 +16,22 @@ import {
   openSync,
   readFileSync,
   readSync,
-  readdirSync,
   renameSync,
-  rmSync,
   statSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
+import {
+  type Output,
+  createOutput,
+  jsonKind,
+  namesInFolder,
+  outputIn,
+  removeIfOurs,
+  requireReplaceable,
+} from '../../base/output.js';
 import type { Partition } from '../paxos/bfs/partition.js';
 import type { SearchFinding, Search } from '../paxos/bfs/search.js';
 import type { ModelConfig } from '../paxos/model-config.js';
@@ -33,9 +40,11 @@ import { CheckpointError } from './errors.js';
 
 const FORMAT = 'paxcheck-checkpoint';
 const VERSION = 1;
-export const MANIFEST = 'checkpoint.json';
-export const MANIFEST_DRAFT = 'checkpoint.json.new';
-export const STATES_FILE = /^states-\d+-\d+\.bin$/;
+const MANIFEST = 'checkpoint.json';
+const MANIFEST_DRAFT = 'checkpoint.json.new';
+const STATES_FILE = /^states-\d+-\d+\.bin$/;
+/** Begins a file of states. */
+const STATES_MARK = 'paxcheck-states\n';
 const CHUNK_BYTES = 1 << 20;
 
 /**
@@ -46,6 +55,8 @@ export interface SavedPartition {
   readonly kind: 'saved';
   readonly serial: number;
   readonly file: string;
+  /** The length of the file's mark. Files of 0.10.0 and earlier have none. */
+  readonly markBytes?: number;
   readonly states: number;
   /**
    * The number of states in each breadth-first level. If the search stores its states level by
@@ -82,6 +93,30 @@ const damagedError = (dir: string, problem: string): CheckpointError =>
     'Run the command without --resume to start again, or pass another folder to --checkpoint.',
   );
 
+const MANIFEST_KIND = jsonKind('a checkpoint of "paxcheck explore"', FORMAT);
+
+const manifestOutput = (dir: string, name: string): Output =>
+  outputIn('--checkpoint', dir, name, MANIFEST_KIND);
+
+/** A file without a mark is known by its checksum in `earlier`. */
+const statesOutput = (dir: string, name: string, earlier: Checkpoint | null = null): Output =>
+  outputIn('--checkpoint', dir, name, {
+    description: 'marked as the states of "paxcheck explore"',
+    matchesStart: (text, path) =>
+      text.startsWith(STATES_MARK) ||
+      earlier?.files.some(({ file, sha256 }) => file === name && sha256 === hashFile(path)) ===
+        true,
+  });
+
+/** Returns the files in the folder that a search would replace or delete. */
+export function checkpointOutputs(dir: string): Output[] {
+  const earlier = readUsableManifest(dir);
+  return [
+    ...[MANIFEST, MANIFEST_DRAFT].map((name) => manifestOutput(dir, name)),
+    ...namesInFolder(dir, STATES_FILE).map((name) => statesOutput(dir, name, earlier)),
+  ];
+}
+
 /**
  * Creates the checkpoint folder and checks that it is writable, so that a long search does not fail
  * to save later. Throws CheckpointError.
@@ -111,12 +146,9 @@ export function writePartition(
   id: number,
   { partition, levels: completeLevels, tallyBeforeLevel }: Search,
 ): SavedPartition {
-  // The states have no mark, so this shows whose they are if the process is killed.
-  if (partition.isFirstPartition && !existsSync(join(dir, MANIFEST)))
-    writeFileSync(join(dir, MANIFEST_DRAFT), JSON.stringify({ format: FORMAT }));
   const file = `states-${serial}-${id}.bin`;
-  const descriptor = openSync(join(dir, file), 'w');
-  const hash = createHash('sha256');
+  const descriptor = createOutput(statesOutput(dir, file));
+  const hash = createHash('sha256').update(STATES_MARK);
   const buffer = new Uint32Array(CHUNK_BYTES / 4);
   const levels: number[] = [];
   let [usedWords, states] = [0, 0];
@@ -127,6 +159,7 @@ export function writePartition(
     usedWords = 0;
   };
   try {
+    writeFileSync(descriptor, STATES_MARK);
     partition.forEachRetained((keys, offset, tag) => {
       if (tag > completeLevels.length) return;
       if (usedWords + partition.wordsPerState > buffer.length) flush();
@@ -144,6 +177,7 @@ export function writePartition(
     kind: 'saved',
     serial,
     file,
+    markBytes: STATES_MARK.length,
     states,
     levels: Array.from(levels, (count?: number) => count ?? 0),
     sha256: hash.digest('hex'),
@@ -169,21 +203,34 @@ export function writeManifest(
     findings: findings.map(({ property, length, key }) => ({ property, length, key: [...key] })),
     files: savedPartitions.map(({ kind: _, serial: __, ...file }) => file),
   };
+  const earlier = readUsableManifest(dir);
   replaceManifest(dir, checkpoint);
   const currentFiles = new Set(checkpoint.files.map(({ file }) => file));
-  for (const file of readdirSync(dir))
-    if (STATES_FILE.test(file) && !currentFiles.has(file) && serialOf(file) <= checkpoint.serial)
-      rmSync(join(dir, file), { force: true });
+  for (const file of namesInFolder(dir, STATES_FILE))
+    if (!currentFiles.has(file) && serialOf(file) <= checkpoint.serial)
+      removeIfOurs(statesOutput(dir, file, earlier));
 }
 
 function replaceManifest(dir: string, checkpoint: Checkpoint): void {
-  const draftPath = join(dir, MANIFEST_DRAFT);
-  writeFileSync(
-    draftPath,
-    JSON.stringify({ format: FORMAT, version: VERSION, sha256: checksum(checkpoint), checkpoint }),
-    { flush: true },
-  );
-  renameSync(draftPath, join(dir, MANIFEST));
+  const manifest = manifestOutput(dir, MANIFEST);
+  const draft = manifestOutput(dir, MANIFEST_DRAFT);
+  const descriptor = createOutput(draft);
+  try {
+    writeFileSync(
+      descriptor,
+      JSON.stringify({
+        format: FORMAT,
+        version: VERSION,
+        sha256: checksum(checkpoint),
+        checkpoint,
+      }),
+    );
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+  requireReplaceable(manifest);
+  renameSync(draft.file, manifest.file);
 }
 
 /** Records that the search in the folder has ended, if it saved anything. */
@@ -221,8 +268,8 @@ export function readCheckpoint(dir: string): Checkpoint | null {
     );
   }
   const checkpoint = parseManifest(dir, text);
-  for (const { file, states, sha256 } of checkpoint.files)
-    verifyFile(dir, file, states * checkpoint.words * 4, sha256);
+  for (const { file, markBytes = 0, states, sha256 } of checkpoint.files)
+    verifyFile(dir, file, markBytes + states * checkpoint.words * 4, sha256);
   return checkpoint;
 }
 
@@ -257,9 +304,13 @@ function verifyFile(dir: string, file: string, bytes: number, sha256: string): v
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   if (size === undefined) throw damagedError(dir, `${file} is missing`);
   if (size !== bytes) throw damagedError(dir, `${file} has ${size} bytes, expected ${bytes}`);
+  if (hashFile(path) !== sha256) throw damagedError(dir, `the checksum of ${file} is wrong`);
+}
+
+function hashFile(path: string): string {
   const hash = createHash('sha256');
   forEachChunk(path, (chunk) => hash.update(chunk));
-  if (hash.digest('hex') !== sha256) throw damagedError(dir, `the checksum of ${file} is wrong`);
+  return hash.digest('hex');
 }
 
 /**
@@ -302,9 +353,10 @@ export function restorePartition(
   const stateBytes = words * 4;
   partition.reserve(levels);
   if (!partition.levels.retainsLevels)
-    for (const { file } of files) restoreRange(join(dir, file), 0, Infinity, partition, lastLevel);
+    for (const { file, markBytes = 0 } of files)
+      restoreRange(join(dir, file), markBytes, Infinity, partition, lastLevel);
   else {
-    const fileOffsets = files.map(() => 0);
+    const fileOffsets = files.map(({ markBytes = 0 }) => markBytes);
     for (let level = 0; level <= lastLevel; level++) {
       files.forEach((file, index) => {
         const length = (file.levels[level] ?? 0) * stateBytes;

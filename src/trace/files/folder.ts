@@ -1,9 +1,10 @@
 /** Finds the files of a given kind in a folder, mainly by their content. Requires Node. */
 
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
+import { readHead } from '../../base/read-head.js';
 import { isUnmarkedUtf16Error, previewText } from '../parse/text.js';
 import { fieldOf } from '../wire/field-names.js';
 import { isCompressed } from './decompress.js';
@@ -115,17 +116,6 @@ export async function findFilesOfKind(
 }
 
 const PEEK_BYTES = 2 ** 16;
-
-/** Returns up to `byteCount` bytes from the start of a regular file. Throws file system errors. */
-export function readHead(file: string, byteCount: number): Buffer {
-  const descriptor = openSync(file, 'r');
-  try {
-    const head = Buffer.allocUnsafe(byteCount);
-    return head.subarray(0, readSync(descriptor, head, 0, byteCount, 0));
-  } finally {
-    closeSync(descriptor);
-  }
-}
 
 /**
  * Cheaply tests whether a file is compressed or starts with a JSON object. Most files in a large

@@ -1,6 +1,7 @@
 /** A log file that stops growing at a size limit. */
 
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, writeFileSync } from 'node:fs';
+import { type Output, createOutput } from '../../../base/output.js';
 import { cleanUpAtExit } from '../../adapter/cleanup.js';
 
 const BATCH_CHARS = 65_536;
@@ -17,11 +18,11 @@ export class CappedFile {
 
   /** `truncationNote` is the file's last line if the file reaches `maxBytes`. */
   constructor(
-    path: string,
+    output: Output,
     private readonly maxBytes: number,
     private readonly truncationNote: string,
   ) {
-    const descriptor = openSync(path, 'w');
+    const descriptor = createOutput(output);
     this.descriptor = descriptor;
     this.close = cleanUpAtExit(() => {
       this.flush();

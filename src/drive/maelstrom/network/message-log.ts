@@ -1,5 +1,6 @@
 /** Streams message events to a file as JSON lines, and keeps the newest in memory for reports. */
 
+import { type Output, derivedOutput, markedKind } from '../../../base/output.js';
 import { CappedFile } from './capped-file.js';
 import { MIB, formatBytes } from './limits.js';
 import type { LoggedMessage, MessageEvent, MessageFate } from './types.js';
@@ -8,6 +9,10 @@ const MAX_FILE_BYTES = 256 * MIB;
 const WINDOW_EVENTS = 50_000;
 /** The window keeps this much of each body, type and destination. */
 const MAX_KEPT_CHARS = 400;
+
+const MESSAGE_LOG = markedKind('a message log', 'drive', /^\{"atMs":[\d.]+,"round":1,"nodes":/);
+
+export const messageLogOutput = (file: string): Output => derivedOutput('--out', file, MESSAGE_LOG);
 
 function shorten(text: string): string {
   if (text.length <= MAX_KEPT_CHARS) return text;
@@ -40,7 +45,8 @@ export class MessageLog {
     private readonly windowEvents = WINDOW_EVENTS,
   ) {
     const note = { truncated: `paxcheck saves only the first ${formatBytes(maxFileBytes)}` };
-    if (path !== undefined) this.file = new CappedFile(path, maxFileBytes, JSON.stringify(note));
+    if (path !== undefined)
+      this.file = new CappedFile(messageLogOutput(path), maxFileBytes, JSON.stringify(note));
   }
 
   /** True if the file lacks the later events, because of its size limit or a full disk. */
@@ -70,7 +76,7 @@ export class MessageLog {
   /** Writes a line that is not a message, such as the start of a round or a fault. */
   note(atMs: number, fields: Readonly<Record<string, unknown>>): void {
     this.file?.writeLine(JSON.stringify({ atMs: roundToMicroseconds(atMs), ...fields }));
-    // The first note marks the folder as ours, even if this process is killed.
+    // The first note marks the file as ours, even if this process is killed.
     this.file?.flush();
   }
 

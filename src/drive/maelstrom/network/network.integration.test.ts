@@ -1,12 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import type { DriverError } from '../../adapter/error.js';
 import { createNetwork } from './network.js';
+import { STDERR_MARK } from './stderr-file.js';
 import { SCRIPTED_NODE } from './testing/scripted-node.js';
 import type { MessageBody, MessageEvent, NetworkOptions } from './types.js';
 
@@ -277,8 +278,26 @@ describe('failing nodes', () => {
       });
       await network.start();
       await network.close();
-      expect(lines).toEqual(['n0 one', 'n0 two']);
-      expect(readFileSync(join(stderrFolder, 'n0.log'), 'utf8')).toBe('one\ntwo\n');
+      expect(lines).toEqual([`n0 ${STDERR_MARK}`, 'n0 one', 'n0 two']);
+      expect(readFileSync(join(stderrFolder, 'n0.log'), 'utf8')).toBe(`${STDERR_MARK}\none\ntwo\n`);
+    },
+  );
+
+  it(
+    "keeps a user's file that has appeared in place of a node's stderr",
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const stderrFolder = temporaryFolder();
+      writeFileSync(join(stderrFolder, 'n0.log'), 'mine');
+      const { network } = open({
+        command: ['sh', '-c', `echo one >&2; ${ANSWER_INIT}; sleep 60`],
+        nodeCount: 1,
+        stderrFolder,
+        guardWrite: (_, write) => expect(write).toThrow('would replace'),
+      });
+      await network.start();
+      await network.close();
+      expect(readFileSync(join(stderrFolder, 'n0.log'), 'utf8')).toBe('mine');
     },
   );
 });

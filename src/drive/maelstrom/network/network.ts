@@ -1,6 +1,5 @@
 /** Starts and initializes the nodes, and routes messages among nodes, clients and services. */
 
-import { join } from 'node:path';
 import { showText } from '../../../trace/parse/show.js';
 import { Deadline } from '../../adapter/deadline.js';
 import type { DriverError } from '../../adapter/error.js';
@@ -12,6 +11,7 @@ import { Links } from './links.js';
 import { createMessage, formatDelivery, parseMessage } from './message.js';
 import { NodeProcess } from './node-process.js';
 import { Services } from './services.js';
+import { STDERR_MARK, stderrOutput } from './stderr-file.js';
 import type {
   Message,
   MessageBody,
@@ -132,12 +132,24 @@ class ProcessNetwork implements Network {
   }
 
   private openStderrFiles(): void {
-    const { stderrFolder } = this.options;
+    const { stderrFolder, guardWrite = (_file: string, write: () => void) => write() } =
+      this.options;
     if (stderrFolder === undefined) return;
     const { stderrFileBytes } = this.limits;
     const note = `[paxcheck saves only the first ${formatBytes(stderrFileBytes)} of stderr]`;
-    for (const node of this.nodes.values())
-      node.stderrFile = new CappedFile(join(stderrFolder, `${node.id}.log`), stderrFileBytes, note);
+    for (const node of this.nodes.values()) {
+      const output = stderrOutput(stderrFolder, `${node.id}.log`);
+      guardWrite(output.file, () => {
+        node.stderrFile = new CappedFile(output, stderrFileBytes, note);
+      });
+      this.recordStderr(node, STDERR_MARK);
+    }
+  }
+
+  /** The listener gets the same lines as the file, so that it can cite their numbers. */
+  private recordStderr(node: Node, line: string): void {
+    node.stderrFile?.writeLine(line);
+    this.options.onStderrLine?.(node.id, line);
   }
 
   private async startNode(node: Node): Promise<void> {
@@ -148,10 +160,7 @@ class ProcessNetwork implements Network {
       limits: this.limits,
       stdoutMeter: this.stdoutMeter,
       onStdoutLine: (line) => this.onStdoutLine(node.id, process, line),
-      onStderrLine: (line) => {
-        node.stderrFile?.writeLine(line);
-        this.options.onStderrLine?.(node.id, line);
-      },
+      onStderrLine: (line) => this.recordStderr(node, line),
       onFailure: (error) => this.onFailure(error),
     });
     node.process = process;

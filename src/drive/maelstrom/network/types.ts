@@ -93,8 +93,10 @@ export interface NetworkOptions {
   readonly onMessage?: (event: MessageEvent) => void;
   /** Called for each line that a node writes to stderr. */
   readonly onStderrLine?: (node: string, line: string) => void;
-  /** An existing folder. Each node's stderr is written to `NODE.log` there. */
+  /** Each node's stderr is written to `NODE.log` in this folder, after a line that marks the file. */
   readonly stderrFolder?: string | undefined;
+  /** Wraps the creation of each such file. By default, a failure ends the run. */
+  readonly guardWrite?: ((file: string, write: () => void) => void) | undefined;
   /** Overrides for the limits in limits.ts. */
   readonly limits?: Partial<NetworkLimits>;
 }
