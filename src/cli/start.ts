@@ -9,7 +9,7 @@ import { goToUserFolder } from '../inputs/paths.js';
 import { createProgram } from './cli.js';
 import { reportFailure } from './terminal/failure.js';
 import { bindToLauncher } from './terminal/interrupt.js';
-import { ignoreBrokenPipes } from './terminal/print.js';
+import { handleOutputErrors } from './terminal/print.js';
 import { reportFailedSaves } from './terminal/save-text.js';
 import { printStrictNote } from './terminal/strict-note.js';
 import { endUserWork, keepStrayError } from './terminal/user-work.js';
@@ -20,7 +20,7 @@ function onStrayError(error: unknown): void {
 
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
-  ignoreBrokenPipes();
+  handleOutputErrors();
   // Node's own exit code for an uncaught exception is 1, which means `unsafe`.
   process.on('uncaughtException', onStrayError);
   process.on('unhandledRejection', onStrayError);

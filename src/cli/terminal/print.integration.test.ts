@@ -1,10 +1,11 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { startPaxcheck } from '../../testing/cli.js';
+import { CLI_MAIN, startPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const UNSAFE_TRACE = fileURLToPath(
@@ -22,6 +23,25 @@ describe('closing the output pipe does not change the exit code', () => {
     child.stdout.destroy();
     child.stderr.destroy();
     expect(await once(child, 'exit')).toEqual([code, null]);
+  });
+});
+
+describe('standard output that cannot be written', { tags: 'needs-unix-tools' }, () => {
+  it.each([
+    ['is read-only', 'exec "$@" 1</dev/null', ['check', UNSAFE_TRACE]],
+    [
+      'is read-only, for streamed text',
+      'exec "$@" 1</dev/null',
+      ['convert', '--to', 'itf', UNSAFE_TRACE],
+    ],
+    ['takes only a part', 'ulimit -f 1; exec "$@" >report', ['check', '-f', 'html', UNSAFE_TRACE]],
+  ])('is reported if it %s', (_, script, args) => {
+    const command = ['-c', script, 'sh', process.execPath, CLI_MAIN, ...args];
+    const { status, stderr } = spawnSync('sh', command, { cwd: folder, encoding: 'utf8' });
+    expect(stderr).toMatch(
+      /^paxcheck: Cannot write to standard output \(E[A-Z]+: .*\n {2}hint: .*\n$/,
+    );
+    expect(status).toBe(2);
   });
 });
 

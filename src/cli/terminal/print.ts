@@ -1,7 +1,7 @@
 /** Reserves standard output for the report, and keeps a closed pipe from changing the exit code. */
 
 import { once } from 'node:events';
-import { writeSync } from 'node:fs';
+import { fstatSync, writeSync } from 'node:fs';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { escapeWorkflowCommands } from '../../report/text/terminal.js';
 import { escapeControls } from '../../trace/parse/show.js';
@@ -21,7 +21,7 @@ export const printError = (text: string): void =>
 
 /** Prints the content of a file, which escapes could damage. */
 export function printVerbatim(text: string): void {
-  if (isSynchronous) writeWhole(process.stdout.fd, `${text}\n`);
+  if (isSynchronous) writeStandardOutput(`${text}\n`);
   else if (originalWrite === undefined) console.log(text);
   else originalWrite(`${text}\n`);
 }
@@ -85,12 +85,34 @@ const isBrokenPipe = (error: unknown): boolean => (error as NodeJS.ErrnoExceptio
 
 /**
  * Ignores a closed output pipe, as with `| head -1`, so that the exit code still reflects the
- * verdict. Any other write error means that the report is lost, so the process exits as
- * inconclusive.
+ * verdict. After any other error the report is lost, so the process says so and is inconclusive.
  */
-export function ignoreBrokenPipes(): void {
-  process.stdout.on('error', (error) => {
-    if (!isBrokenPipe(error)) process.exit(exitCodeOf({ verdict: 'inconclusive' }));
+export function handleOutputErrors(): void {
+  const { stdout, stderr } = process;
+  stdout.on('error', (error) => {
+    if (!isBrokenPipe(error)) exitWithLostOutput(error);
   });
-  process.stderr.on('error', () => undefined);
+  stderr.on('error', () => undefined);
+  // Node's own stream ignores a partial write to a file, as when the disk fills up.
+  if (fstatSync(stdout.fd).isFile())
+    stdout._write = (chunk: Uint8Array, _encoding, done) => {
+      writeStandardOutput(chunk);
+      done();
+    };
+}
+
+function writeStandardOutput(text: string | Uint8Array): void {
+  try {
+    writeWhole(process.stdout.fd, text);
+  } catch (error) {
+    exitWithLostOutput(error as Error);
+  }
+}
+
+function exitWithLostOutput({ message }: Error): never {
+  printError(
+    `paxcheck: Cannot write to standard output (${message}), so the output is incomplete.\n` +
+      '  hint: Free some space, or redirect standard output to a writable file, and run the command again.',
+  );
+  process.exit(exitCodeOf({ verdict: 'inconclusive' }));
 }
