@@ -49,9 +49,9 @@ it('tells Go to show the report of a pass, also in CI', async () => {
 it('gives CI a recent Go, whatever go.mod says', async () => {
   const dir = createProject({ 'go.mod': 'module m\ngo 1.21\n' });
   await initProject({ dir, what: 'cluster', ci: 'github' });
-  expect(workflowIn(dir)).toContain('go-version: stable');
+  expect(workflowIn(dir)).toContain("go-version: '1.26'");
   const { gitlab } = await initProject({ dir, what: 'cluster', ci: 'gitlab' });
-  expect(gitlab).toContain('GOTOOLCHAIN=go1.25.0+auto');
+  expect(gitlab).toContain('image: golang:1.26\n');
 });
 
 it('adds no second top-level package to a Python package', async () => {

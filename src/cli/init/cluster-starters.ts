@@ -35,7 +35,6 @@ export const pythonCluster = (folder: string): Starter => ({
 
 export const goCluster = (): Starter => ({
   files: clusterFiles('go'),
-  goToolchain: 'go1.25.0',
   // Go's test cache does not notice a new version of paxcheck. -v shows a passing report.
   run: ['go test -v -count=1 ./paxoscluster'],
 });

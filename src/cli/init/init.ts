@@ -2,8 +2,9 @@
  * `paxcheck init`: writes a small working test into the user's Paxos project.
  *
  * project.ts and detect-languages.ts inspect the project folder, languages.ts defines the files for
- * each language, ci.ts and ci-install.ts generate the CI job, and paxcheck-command.ts determines how
- * to invoke paxcheck there. vectors.ts and vector-starters.ts implement `--vectors`.
+ * each language, ci.ts generates the CI job, ci-tools.ts selects its versions, and
+ * paxcheck-command.ts determines how to invoke paxcheck in the project. vectors.ts and
+ * vector-starters.ts implement `--vectors`.
  */
 
 import { existsSync } from 'node:fs';
@@ -190,11 +191,11 @@ export async function initProject(
       : CI_JOB_GENERATORS[ciService]({
           name: jobName(what),
           language,
+          kind: what,
           folder: dir,
           relativePath,
           starter,
           install,
-          savesSchedule: what === 'cluster' || what === 'program',
         });
   const neededArchive = job === undefined ? undefined : archive;
   if (ciService === 'github' && job !== undefined)

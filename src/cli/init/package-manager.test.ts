@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { ciInstallFor } from './ci-install.js';
 import { initProject } from './init.js';
-import { packageManagerOf } from './package-manager.js';
+import { installPackageManager, packageManagerOf } from './package-manager.js';
 import { createProject } from './testing/projects.js';
 import { initVectors } from './vectors.js';
 
@@ -30,10 +30,14 @@ describe.each([
       await initProject({ ...options, what: 'logs' }),
       await initProject({ ...options, what: 'acceptor' }),
     ]) {
-      const [job] = Object.values<{ script: string[] }>(parse(gitlab!));
-      expect(job!.script.slice(1, 3)).toEqual(['corepack enable', install]);
+      const [job] = Object.values<{ before_script: string[]; script: string[] }>(parse(gitlab!));
+      expect(job!.before_script.slice(0, 2)).toEqual([
+        'npm install --global corepack',
+        'corepack enable',
+      ]);
+      expect(job!.script[1]).toBe(install);
       expect(job!.script.at(-1)).toMatch(new RegExp(`^${exec} `));
-      expect(gitlab).not.toMatch(/\bnpm\b/);
+      expect(job!.script.join('\n')).not.toMatch(/\bnpm\b/);
     }
   });
 
@@ -49,4 +53,14 @@ it.each([
   [{ 'a/package.json': '{"packageManager":{"toString":1}}' }],
 ])('falls back to npm install in folder a of %j', (files) => {
   expect(packageManagerOf(join(createProject(files), 'a')).install).toBe('npm install');
+});
+
+it.each([
+  [{ 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n" }, ['corepack install --global pnpm@8']],
+  [{ 'pnpm-lock.yaml': "lockfileVersion: '9.0'\n" }, []],
+  [{ 'yarn.lock': '__metadata:\n  version: 6\n' }, ['corepack install --global yarn@3']],
+  [{ '.yarnrc.yml': '' }, ['corepack install --global yarn@4']],
+  [{ ...declaring('yarn@4.0.0'), 'yarn.lock': '__metadata:\n  version: 6\n' }, []],
+])('selects the version of the manager that %j needs, unless Corepack does', (files, commands) => {
+  expect(installPackageManager(createProject(files)).slice(2)).toEqual(commands);
 });

@@ -11,6 +11,8 @@ interface PackageManager {
   readonly add: string;
   /** Runs the installed program that follows. */
   readonly exec: string;
+  /** The major version that the lock file needs, if package.json declares none. */
+  readonly major?: string | undefined;
 }
 
 const NPM: PackageManager = {
@@ -43,6 +45,21 @@ const YARN_CLASSIC: PackageManager = {
   exec: 'npx',
 };
 
+/** The managers' last major versions that write an older format of the lock file. */
+const PNPM_OF_LOCK_FORMAT: Readonly<Record<string, string>> = { 5: '7', 6: '8' };
+const YARN_OF_LOCK_FORMAT: Readonly<Record<string, string>> = { 4: '2', 5: '3', 6: '3' };
+
+function pnpmFor(lock = ''): PackageManager {
+  const format = /^lockfileVersion: '?(\d+)/m.exec(lock)?.[1] ?? '';
+  return { ...PNPM, major: PNPM_OF_LOCK_FORMAT[format] };
+}
+
+/** Corepack's default is Yarn 1, so a later one always needs its version. */
+function yarnBerryFor(lock = ''): PackageManager {
+  const format = /^__metadata:\s+version: (\d+)/m.exec(lock)?.[1] ?? '';
+  return { ...YARN_BERRY, major: YARN_OF_LOCK_FORMAT[format] ?? '4' };
+}
+
 /** The `packageManager` field counts first, because a lock file may be left from another tool. */
 function managerConfiguredIn(folder: string): PackageManager | undefined {
   const { packageManager } = readPackageJson(folder);
@@ -52,11 +69,12 @@ function managerConfiguredIn(folder: string): PackageManager | undefined {
   if (declared.startsWith('pnpm@')) return PNPM;
   if (declared.startsWith('yarn@'))
     return declared.startsWith('yarn@1.') ? YARN_CLASSIC : YARN_BERRY;
-  if (hasAnyFile(folder, ['pnpm-lock.yaml', 'pnpm-workspace.yaml'])) return PNPM;
-  if (hasAnyFile(folder, ['.yarnrc.yml'])) return YARN_BERRY;
+  if (hasAnyFile(folder, ['pnpm-lock.yaml', 'pnpm-workspace.yaml']))
+    return pnpmFor(readProjectFile(folder, 'pnpm-lock.yaml'));
   const yarnLock = readProjectFile(folder, 'yarn.lock');
-  if (yarnLock === undefined) return npm;
-  return /^__metadata:/m.test(yarnLock) ? YARN_BERRY : YARN_CLASSIC;
+  if (hasAnyFile(folder, ['.yarnrc.yml']) || /^__metadata:/m.test(yarnLock ?? ''))
+    return yarnBerryFor(yarnLock);
+  return yarnLock === undefined ? npm : YARN_CLASSIC;
 }
 
 /** A package of a workspace uses the manager of an enclosing folder in its repository. */
@@ -67,4 +85,15 @@ export function packageManagerOf(folder: string): PackageManager {
   const enclosing = packageManagerOf(dirname(resolve(folder)));
   // `npm ci` would fail in a package that the enclosing lock file does not cover.
   return enclosing.name === 'npm' ? NPM : enclosing;
+}
+
+/** Returns the commands that add the project's manager to a fresh Node, which has only npm. */
+export function installPackageManager(folder: string): string[] {
+  const { name, major } = packageManagerOf(folder);
+  if (name === 'npm') return [];
+  return [
+    'npm install --global corepack',
+    'corepack enable',
+    ...(major === undefined ? [] : [`corepack install --global ${name}@${major}`]),
+  ];
 }

@@ -51,7 +51,7 @@ it('gives a Java program without a build tool its test, and CI the JDK that it n
   expect(written).toContain(join(dir, 'paxos-program/PaxosAdapter.java'));
   expect(setup.at(-1)).toBe('The test needs JDK 25.');
   expect(next.at(-1)).toContain('java paxos-program/ProgramTest.java');
-  expect(gitlab).toMatch(/trixie.*openjdk-25/s);
+  expect(gitlab).toContain('image: maven:3-eclipse-temurin-25\n');
   await initProject({ ...PROGRAM, dir, ci: 'github' });
   const workflow = join(dir, '.github/workflows/paxos-program.yml');
   expect(readFileSync(workflow, 'utf8')).toContain("java-version: '25'");

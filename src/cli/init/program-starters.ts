@@ -1,7 +1,6 @@
 /** The tests of whole programs. Their simulated sockets stay in the package, in conformance/layers. */
 
 import { posix } from 'node:path';
-import { JDK_RELEASE } from '../terminal/jdk-release.js';
 import { packagePath } from '../terminal/shipped.js';
 import { filesUnder } from './cluster-starters.js';
 import { hasAnyFile } from './project.js';
@@ -28,7 +27,6 @@ export const goProgram = (folder: string): Starter => ({
     "The adapter's first line hides it from your builds and your editor, so look up its API in\n" +
       `${locateShipped('conformance/layers/go/paxcheck/program.go', folder)}.`,
   ],
-  goToolchain: 'go1.26.0',
   firstCommand: 'paxcheck drive --program paxosprogram/sample/adapter.go',
   run: ['go test -C paxosprogram -v -count=1 -timeout=0 .'],
 });
@@ -38,7 +36,6 @@ export const javaProgram = (folder: string): Starter => ({
   setup: [
     `Your editor finds the package paxcheck if you add the source folder ${locateShipped('conformance/layers/java', folder)}.`,
   ],
-  jdk: JDK_RELEASE,
   firstCommand: 'paxcheck drive --program paxos-program/PaxosAdapter.java',
   run: ['java paxos-program/ProgramTest.java'],
 });

@@ -4,10 +4,15 @@ import { existsSync, readFileSync, readdirSync, statSync, type Dirent } from 'no
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
 
-/** Returns the text of a file in the folder, or undefined if it does not exist. */
+/** Returns the text of a file in the folder, or undefined if it is missing or unreadable. */
 export function readProjectFile(folder: string, file: string): string | undefined {
   const path = join(folder, file);
-  return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
+  try {
+    return statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
+  } catch {
+    // The project's own tools will report a file that they need.
+    return undefined;
+  }
 }
 
 export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
@@ -109,6 +114,23 @@ export function testFolder(folder: string, testFilePattern: RegExp): string {
 export function repositoryOf(folder: string): { root: string; relativePath: string } {
   const root = enclosingFolderWith('.git', folder) ?? resolve(folder);
   return { root, relativePath: posixPathBetween(root, folder) };
+}
+
+export interface ProjectFile {
+  /** The file's path, relative to the root of the repository. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Returns the named files of the folder, then those of each enclosing folder in its repository. */
+export function findProjectFiles(folder: string, names: readonly string[]): ProjectFile[] {
+  const { root, relativePath } = repositoryOf(folder);
+  const own = names.flatMap((name) => {
+    const text = readProjectFile(folder, name);
+    return text === undefined ? [] : [{ path: posix.join(relativePath, name), text }];
+  });
+  const path = resolve(folder);
+  return path === root ? own : [...own, ...findProjectFiles(dirname(path), names)];
 }
 
 export const CI_SERVICES = ['github', 'gitlab'] as const;

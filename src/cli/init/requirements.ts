@@ -4,19 +4,25 @@ import { JDK_RELEASE } from '../terminal/jdk-release.js';
 import type { TemplateKind } from './languages.js';
 import { goModuleOf, readProjectFile } from './project.js';
 
-type OldestVersions = { readonly usual: string } & Partial<Record<TemplateKind, string>>;
+type OldestReleases = { readonly usual: string } & Partial<Record<TemplateKind, string>>;
 
-const EXACT_JDK = `JDK ${JDK_RELEASE}`;
+const NODE = { name: 'Node', usual: '26' };
 
-const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
-  python: { usual: 'Python 3.9' },
-  go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25', program: 'Go 1.26' },
-  rust: { usual: 'Rust 1.82' },
-  java: { usual: 'Java 17', program: EXACT_JDK },
-  typescript: { usual: 'Node 26' },
-  javascript: { usual: 'Node 26' },
-  c: { usual: 'a POSIX system (WSL on Windows) with C99' },
+const OLDEST_RELEASES: Readonly<Record<string, { readonly name: string } & OldestReleases>> = {
+  python: { name: 'Python', usual: '3.9' },
+  go: { name: 'Go', usual: '1.18', vectors: '1.21', cluster: '1.25', program: '1.26' },
+  rust: { name: 'Rust', usual: '1.82' },
+  java: { name: 'Java', usual: '17' },
+  node: NODE,
+  typescript: NODE,
+  javascript: NODE,
+  c: { name: 'a POSIX system (WSL on Windows) with', usual: 'C99' },
 };
+
+export function oldestReleaseOf(language: string, kind: TemplateKind): string {
+  const releases = OLDEST_RELEASES[language]!;
+  return releases[kind] ?? releases.usual;
+}
 
 /** Go assumes 1.16 if go.mod declares no version. */
 const DEFAULT_GO_MINOR = 16;
@@ -36,10 +42,9 @@ function goModAdvice(kind: TemplateKind, folder: string): string[] {
 }
 
 export function requirementsOf(language: string, kind: TemplateKind, folder: string): string[] {
-  const versions = OLDEST_VERSIONS[language]!;
-  const version = versions[kind] ?? versions.usual;
-  return [
-    `The test needs ${version}${version === EXACT_JDK ? '' : ' or later'}.`,
-    ...(language === 'go' ? goModAdvice(kind, folder) : []),
-  ];
+  const needed =
+    language === 'java' && kind === 'program'
+      ? `JDK ${JDK_RELEASE}`
+      : `${OLDEST_RELEASES[language]!.name} ${oldestReleaseOf(language, kind)} or later`;
+  return [`The test needs ${needed}.`, ...(language === 'go' ? goModAdvice(kind, folder) : [])];
 }

@@ -23,10 +23,6 @@ export interface Starter {
   readonly install?: readonly string[];
   /** Changes to the project that the user must make by hand. */
   readonly setup?: readonly string[];
-  /** The oldest Go that can run the test, if go.mod may name an older one. */
-  readonly goToolchain?: string;
-  /** The release of the JDK, if the test needs exactly that one. */
-  readonly jdk?: string;
   /** Shell commands that run all of the project's tests in CI. Adapters have none. */
   readonly allTests?: readonly string[];
 }

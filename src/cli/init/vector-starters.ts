@@ -24,11 +24,7 @@ export interface VectorStarter extends Starter {
   readonly modelAdapter: string;
   readonly install: readonly string[];
   readonly setup: readonly string[];
-  /** The container image in which GitLab runs the test. */
-  readonly image: string;
 }
-
-export const NODE_IMAGE = 'node:26-trixie';
 
 const copyFiles = (source: string, target: string, names: readonly string[]): Starter['files'] =>
   names.map((name) => [`vectors/${source}/${name}`, `${target}/${name}`]);
@@ -72,7 +68,6 @@ export function pythonVectors(folder: string): VectorStarter {
       : [],
     // Unlike `pytest`, this form lets the adapter import modules from the project's folder.
     run: [`python3 -m pytest ${target}`],
-    image: 'python:3',
   };
 }
 
@@ -91,7 +86,6 @@ export const goVectors = (): VectorStarter => ({
   setup: [],
   // Without -v, Go hides the summaries of passing tests.
   run: ['go test -v ./paxosvectors'],
-  image: 'golang:1',
 });
 
 const RUST_FOLDER = 'tests/paxos_vectors';
@@ -109,7 +103,6 @@ export const rustVectors = (folder: string): VectorStarter => ({
   install: installSerdeJson(folder),
   setup: [],
   run: ['cargo test --test paxos_vectors'],
-  image: 'rust:1',
 });
 
 const JAVA_FOLDER = 'src/test/java/paxosvectors';
@@ -170,7 +163,6 @@ export function javaVectors(folder: string): VectorStarter {
     install: [],
     setup: isMaven(tool) ? mavenSetup(folder) : gradleSetup(folder),
     run: [javaTestCommand(tool, 'PaxosVectorsTest')],
-    image: isMaven(tool) ? 'maven:3-eclipse-temurin-25' : 'gradle:jdk25',
   };
 }
 
@@ -200,6 +192,5 @@ export function typescriptVectors(folder: string): VectorStarter {
         ? [`Add ${target} to Jest's testPathIgnorePatterns, because Vitest runs this test.`]
         : [],
     run: [`${exec} ${usesJest ? 'jest' : 'vitest run'} ${target}`],
-    image: NODE_IMAGE,
   };
 }

@@ -135,7 +135,7 @@ export async function initVectors(
 
   const { root, relativePath } = repositoryOf(dir);
   const ciService = ci ?? detectCiService(root);
-  const job = { language, folder: dir, relativePath, starter };
+  const job = { language, kind: 'vectors', folder: dir, relativePath, starter } as const;
   if (ciService === 'github')
     files.push({
       path: relative('', join(root, GITHUB_WORKFLOW)),
