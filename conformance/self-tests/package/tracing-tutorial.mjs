@@ -33,8 +33,8 @@ const goBugSteps =
 
 const PLANTED_RULE = 'accept-takes-highest-vote';
 const EXIT_BAD_INPUT = 3;
-/** The job's commands that would change this machine's toolchains. */
-const TOOLCHAIN_SETUP = /^(?:apt-get|pip install|python3 -m venv) /;
+/** The job's commands that would change this machine's Python. */
+const TOOLCHAIN_SETUP = /^pip install /;
 
 /** Returns the scripts of the GitHub job and the GitLab job. */
 function jobScripts(shell, language) {

@@ -28,7 +28,9 @@ describe.each([
   });
 
   it('uses the Go module that encloses the folder, also in CI', async () => {
-    const root = projectWith(['.git/config', '.github/x', 'go.mod', 'paxos/paxos.go']);
+    const root = projectWith(['.git/config', '.github/x', 'paxos/paxos.go'], {
+      'go.mod': 'go 1.24\n',
+    });
     const { language, next, written } = await init(join(root, 'paxos'));
     expect(language).toBe('go');
     expect(next.join('\n')).not.toContain('go mod init');

@@ -147,7 +147,7 @@ describe('a CI job', () => {
     [{ 'rust-toolchain.toml': '[toolchain]\nchannel = "nightly-2026-11-01"\n' }, []],
   ])('lets rustup read a suitable toolchain file, given %j', (files, selection) => {
     const { steps, gitlab } = jobsFor('rust', files);
-    const expected = [...selection, 'rustup toolchain install --profile minimal'];
+    const expected = [...selection, 'rustup toolchain install --profile minimal --no-self-update'];
     for (const script of [steps.at(-1).run.split('\n'), gitlab.script])
       expect(script.slice(0, expected.length)).toEqual(expected);
   });
@@ -170,6 +170,11 @@ describe('a CI job', () => {
   it('installs Corepack on GitHub too', () => {
     const { steps } = jobsFor('javascript', { 'pnpm-lock.yaml': '' });
     expect(steps.at(-2).run).toBe('npm install --global corepack\ncorepack enable\n');
+  });
+
+  it('lets no search in Go time out', () => {
+    for (const kind of ['cluster', 'program'] as const)
+      expect(jobsFor('go', {}, kind).gitlab.script.at(-1)).toContain(' -timeout=0 ');
   });
 
   it("gives a program's test more than GitLab's usual hour", () => {

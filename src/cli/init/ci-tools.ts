@@ -124,5 +124,5 @@ export const addNodeToImage = (image: Tool, node: Tool): string[] => [
 /** Returns the commands that install the selected Rust, in the project's folder. */
 export const installRust = ({ release, file }: Tool): string[] => [
   ...(file === undefined ? [`export RUSTUP_TOOLCHAIN=${release}`] : []),
-  'rustup toolchain install --profile minimal',
+  'rustup toolchain install --profile minimal --no-self-update',
 ];

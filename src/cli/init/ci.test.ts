@@ -11,6 +11,19 @@ it('gives each template of one project its own workflow', async () => {
   expect(readdirSync(join(dir, '.github/workflows'))).toHaveLength(STARTER_KINDS.length);
 });
 
+it('builds a Rust acceptor where it looks for it, also in a workspace', async () => {
+  const dir = createProject({});
+  const { gitlab } = await initProject({ dir, what: 'acceptor', language: 'rust', ci: 'gitlab' });
+  expect(gitlab).toMatch(/--target-dir target\n.* -- target\//);
+});
+
+it('runs on a machine for which GitHub has the oldest Python that the templates support', async () => {
+  const dir = createProject({ '.python-version': '3.9\n' });
+  await initProject({ dir, what: 'logs', language: 'python', ci: 'github' });
+  const workflow = readFileSync(join(dir, '.github/workflows/paxcheck.yml'), 'utf8');
+  expect(workflow).toContain('runs-on: ubuntu-24.04');
+});
+
 describe('the job of a TypeScript project', () => {
   async function init(what: StarterKind, scripts: object = {}) {
     const dir = createProject({

@@ -58,7 +58,8 @@ interface Plan {
  * would pass although no test of the user's own code wrote a trace.
  */
 const traceCheckCommands = (allTests: readonly string[], checkOptions: string): string[] => [
-  'export PAXCHECK_TRACES="$(mktemp -d)"',
+  'PAXCHECK_TRACES="$(mktemp -d)"',
+  'export PAXCHECK_TRACES',
   ...allTests,
   '# Ignore the sample test. The check fails if no other test wrote a trace.',
   'rm -rf "$PAXCHECK_TRACES"/init-sample*',
@@ -116,6 +117,9 @@ const GITHUB_UPLOAD = {
   with: { name: 'paxos-failure', path: SAVED_SCHEDULES, 'if-no-files-found': 'ignore' },
 };
 
+/** Later runners lack Python 3.9. This one also has Maven 3.10, Gradle and rustup. */
+const GITHUB_RUNNER = 'ubuntu-24.04';
+
 const scriptOf = (commands: readonly string[]): string => `${commands.join('\n')}\n`;
 
 function githubWorkflow(plan: Plan): string {
@@ -132,7 +136,7 @@ function githubWorkflow(plan: Plan): string {
     name,
     on: ['push', 'pull_request'],
     permissions: { contents: 'read' },
-    jobs: { [name]: { 'runs-on': 'ubuntu-latest', steps } },
+    jobs: { [name]: { 'runs-on': GITHUB_RUNNER, steps } },
   };
   return stringify(workflow, { lineWidth: 0, singleQuote: true });
 }

@@ -36,7 +36,8 @@ export const pythonCluster = (folder: string): Starter => ({
 export const goCluster = (): Starter => ({
   files: clusterFiles('go'),
   // Go's test cache does not notice a new version of paxcheck. -v shows a passing report.
-  run: ['go test -v -count=1 ./paxoscluster'],
+  // On a slow machine, the search may outlast Go's default timeout.
+  run: ['go test -v -count=1 -timeout=0 ./paxoscluster'],
 });
 
 export const rustCluster = (folder: string): Starter => ({
