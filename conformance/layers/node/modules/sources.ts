@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Module, compileFunction } from 'node:vm';
 import { isTypeScript } from '../../../../src/cli/loader/files.mjs';
 import { compiledFileAt } from '../../../../src/cli/loader/loader.mjs';
-import { limit } from '../failures.js';
+import { missingAddon } from '../failures.js';
 import { isInPackage, noteProgramFile } from '../frames.js';
 import { real } from '../real.js';
 import { outside } from '../start.js';
@@ -72,8 +72,7 @@ function compile(path: string, importer: Importer, text?: string): Source {
 
 /** `text` is that of a file which the node itself has got or written. */
 export function sourceOf(path: string, importer: Importer, text?: string): Source {
-  if (path.endsWith('.node'))
-    throw limit(`the addon ${path.split('/node_modules/').at(-1)}, which is compiled code`);
+  if (path.endsWith('.node')) throw missingAddon(path);
   const key = text === undefined ? path : `${path}\n${text}`;
   if (!sources.has(key))
     sources.set(

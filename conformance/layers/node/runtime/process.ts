@@ -6,6 +6,7 @@ import {
   isAdapterError,
   isMistake,
   limit,
+  missingAddon,
   noteRefusal,
   refusing,
   reportAdapterError,
@@ -22,6 +23,7 @@ import { notify, terminal } from './console.js';
 const EXIT = new Error('The process has exited.');
 
 const FATAL_SIGNALS = /^SIG(ABRT|BUS|FPE|ILL|SEGV|SYS|TRAP)$/;
+const PARENT_PID = 999;
 const FIRST_PID = 1000;
 const NANOS_PER_SECOND = 1_000_000_000n;
 const inheritedEnv = { ...real.process.env };
@@ -56,6 +58,7 @@ function kill(pid: number, signal: string | number = 'SIGTERM'): true {
   const own = ownProcess();
   if (pid !== own.pid) {
     // A program may ask whether the process of a stale pid file still exists.
+    if (signal === 0 && pid === PARENT_PID) return true;
     if (signal === 0) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH' });
     throw limit('a signal to another process');
   }
@@ -72,6 +75,9 @@ function hrtime([seconds, nanos]: [number, number] = [0, 0]): [number, number] {
   return [Number(elapsed / NANOS_PER_SECOND), Number(elapsed % NANOS_PER_SECOND)];
 }
 
+/** No time passes while a program computes. */
+const cpuUsage = (): NodeJS.CpuUsage => ({ user: 0, system: 0 });
+
 /** As in Node, every value becomes a string. */
 const createEnv = (): NodeJS.ProcessEnv =>
   new Proxy(
@@ -84,6 +90,8 @@ function loadEnvFile(path: unknown = '.env'): void {
   for (const [name, value] of Object.entries(variables)) ownProcess().env[name] ??= value;
 }
 
+const refuseCapture = refusing('a callback that captures uncaught errors');
+
 export const ownProcess = perStart((start): NodeJS.Process => {
   const { stdin, stdout, stderr } = terminal();
   const own = {
@@ -94,17 +102,24 @@ export const ownProcess = perStart((start): NodeJS.Process => {
     execArgv: [],
     title: 'node',
     pid: FIRST_PID + start.number * start.host.nodes.length + start.index,
+    ppid: PARENT_PID,
     exitCode: undefined,
     mainModule: undefined,
     openStdin: () => stdin,
     uptime: () => readUptime() / 1000,
     hrtime: Object.assign(hrtime, { bigint: readNanos }),
+    cpuUsage,
+    threadCpuUsage: cpuUsage,
     umask: () => 0o022,
     chdir: refusing('a change of the working folder. Run paxcheck in that folder instead'),
-    dlopen: refusing('an addon, which is compiled code'),
+    dlopen(_: unknown, path: string) {
+      throw missingAddon(path);
+    },
+    reallyExit: exit,
     _kill: refusing('a signal to another process'),
     execve: refusing('another program'),
-    setUncaughtExceptionCaptureCallback: refusing('a callback that captures uncaught errors'),
+    setUncaughtExceptionCaptureCallback: refuseCapture,
+    addUncaughtExceptionCaptureCallback: refuseCapture,
   };
   return Object.create(real.process, Object.getOwnPropertyDescriptors(own)) as NodeJS.Process;
 });
