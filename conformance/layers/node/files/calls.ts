@@ -1,9 +1,9 @@
 /** The synchronous calls of node:fs, by their names without `Sync`. The other styles are built on them. */
 
-import type { Dirent, StatOptions } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import type { Dirent, StatFsOptions, StatOptions, TimeLike } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
 import { Readable } from 'node:stream';
-import { limit } from '../failures.js';
+import { codedError, limit } from '../failures.js';
 import { systemError } from '../network/handle.js';
 import { real } from '../real.js';
 import { randomFraction } from '../runtime/clock.js';
@@ -14,11 +14,9 @@ import { type PathLike, overlay } from './overlay.js';
 const { fs } = real;
 
 const READ_BYTES = 16_384;
-const DEVICES: Readonly<Record<string, number>> = {
-  '/dev/stdin': 0,
-  '/dev/stdout': 1,
-  '/dev/stderr': 2,
-};
+
+/** The layer and paxcheck must be able to change every folder of a node. */
+const OWNER_RIGHTS = 0o700;
 
 type Data = string | NodeJS.ArrayBufferView;
 type Position = number | bigint | null | undefined;
@@ -33,6 +31,9 @@ export interface Options {
   readonly recursive?: boolean;
   readonly force?: boolean;
   readonly withFileTypes?: boolean;
+  /** Where `readFile` puts the bytes. A function gets their number. */
+  readonly buffer?: NodeJS.ArrayBufferView | ((size: number) => NodeJS.ArrayBufferView);
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Range {
@@ -47,10 +48,18 @@ const locate = (name: PathLike): string => overlay().locate(pathOf(name));
 export const optionsOf = (given?: Options | BufferEncoding | null): Options =>
   typeof given === 'string' ? { encoding: given } : (given ?? {});
 
-export const invalidArgument = (name: string, type: string): TypeError =>
-  Object.assign(new TypeError(`The "${name}" argument must be ${type}.`), {
-    code: 'ERR_INVALID_ARG_TYPE',
-  });
+export const invalidArgument = (name: string, type: string): Error =>
+  codedError('ERR_INVALID_ARG_TYPE', `The "${name}" argument must be ${type}.`, TypeError);
+
+const invalidOption = (name: string, reason: string): Error =>
+  codedError('ERR_INVALID_ARG_VALUE', `The property 'options.${name}' ${reason}.`, TypeError);
+
+/** Returns a name or path in the encoding that the options ask for. */
+function encode(name: string, given?: Options | BufferEncoding | null): string | Buffer {
+  const encoding: string = optionsOf(given).encoding ?? 'utf8';
+  const bytes = Buffer.from(name);
+  return encoding === 'buffer' ? bytes : bytes.toString(encoding as BufferEncoding);
+}
 
 const isPath = (name: unknown): name is PathLike =>
   typeof name === 'string' || name instanceof URL || Buffer.isBuffer(name);
@@ -91,7 +100,7 @@ function select(
 }
 
 function open(name: PathLike, flags?: string | number | null, mode?: number | string): number {
-  return DEVICES[pathOf(name)] ?? descriptors.open(pathOf(name), flags ?? 'r', mode);
+  return descriptors.open(pathOf(name), flags ?? 'r', mode);
 }
 
 function withFile<Result>(
@@ -109,6 +118,12 @@ function withFile<Result>(
   }
 }
 
+function copyInto(given: NonNullable<Options['buffer']>, bytes: Buffer): Buffer {
+  const buffer = bytesOf(typeof given === 'function' ? given(bytes.length) : given);
+  if (buffer.length < bytes.length) throw invalidOption('buffer', 'is smaller than the file');
+  return buffer.subarray(0, bytes.copy(buffer));
+}
+
 function readFile(file: File, given?: Options | BufferEncoding): Buffer | string {
   const options = optionsOf(given);
   const chunks: Buffer[] = [];
@@ -119,9 +134,9 @@ function readFile(file: File, given?: Options | BufferEncoding): Buffer | string
       chunks.push(chunk.subarray(0, count));
     }
   });
-  return options.encoding
-    ? Buffer.concat(chunks).toString(options.encoding)
-    : Buffer.concat(chunks);
+  const whole = Buffer.concat(chunks);
+  const bytes = options.buffer === undefined ? whole : copyInto(options.buffer, whole);
+  return options.encoding ? bytes.toString(options.encoding) : bytes;
 }
 
 const writingWith =
@@ -141,24 +156,27 @@ const exists = (name: PathLike): boolean =>
   isPath(name) && name !== '' && fs.existsSync(locate(name));
 
 /** Returns the first folder that it has made. */
-function mkdir(name: PathLike, options?: Options | number | null): string | undefined {
+function mkdir(name: PathLike, given?: Options | number | string | null): string | undefined {
   const path = pathOf(name);
-  const isRecursive = typeof options === 'object' && options?.recursive === true;
+  const options: Options = typeof given === 'object' ? (given ?? {}) : { mode: given };
+  const { recursive: isRecursive = false, mode = 0o777 } = options;
   if (path === '') throw systemError('ENOENT', 'mkdir');
   if (exists(path)) {
     if (isRecursive && fs.statSync(locate(path)).isDirectory()) return undefined;
     throw Object.assign(systemError('EEXIST', 'mkdir'), { path });
   }
   const first = isRecursive ? mkdir(dirname(path), options) : undefined;
-  fs.mkdirSync(overlay().claim(path));
+  const rights = typeof mode === 'string' ? Number.parseInt(mode, 8) : mode;
+  fs.mkdirSync(overlay().claim(path), rights | OWNER_RIGHTS);
   journal().add('mkdir', path);
   return isRecursive ? (first ?? path) : undefined;
 }
 
-function mkdtemp(prefix: string): string {
-  const name = prefix + randomFraction().toString(36).slice(2, 8);
-  mkdir(name);
-  return name;
+function mkdtemp(prefix: PathLike, options?: Options | BufferEncoding): string | Buffer {
+  const stem = prefix instanceof URL ? pathOf(prefix) : String(prefix);
+  const name = stem + randomFraction().toString(36).slice(2, 8);
+  mkdir(name, OWNER_RIGHTS);
+  return encode(name, options);
 }
 
 const removingWith =
@@ -176,15 +194,21 @@ const removingWith =
   };
 
 const unlink = removingWith(fs.unlinkSync);
-const rmdir = removingWith(fs.rmdirSync);
+const removeFolder = removingWith(fs.rmdirSync);
+
+function rmdir(name: PathLike, options?: Options): void {
+  if (options?.recursive !== undefined) throw invalidOption('recursive', 'is no longer supported');
+  removeFolder(name);
+}
 
 function rm(name: PathLike, options: Options = {}): void {
   const path = pathOf(name);
   if (options.force === true && !exists(path)) return;
-  if (options.recursive !== true || !fs.statSync(locate(path)).isDirectory()) {
+  if (!fs.statSync(locate(path)).isDirectory()) {
     unlink(path);
     return;
   }
+  if (options.recursive !== true) throw codedError('ERR_FS_EISDIR', `Path is a directory: ${path}`);
   for (const child of overlay().list(path)) rm(join(path, child), options);
   rmdir(path);
 }
@@ -200,30 +224,37 @@ function rename(oldName: PathLike, newName: PathLike): void {
   descriptors.move(from, to);
 }
 
-function readdir(name: PathLike, given?: Options | BufferEncoding): (string | Dirent)[] {
-  const [path, options] = [pathOf(name), optionsOf(given)];
+function listEntries(folder: string, isRecursive: boolean): Dirent[] {
   return overlay()
-    .list(path)
+    .list(pathOf(folder))
     .flatMap((child) => {
-      if (options.withFileTypes !== true && options.recursive !== true) return [child];
-      const folder = dirname(locate(join(path, child)));
       const entry = fs
-        .readdirSync(folder, { withFileTypes: true })
+        .readdirSync(dirname(locate(join(folder, child))), { withFileTypes: true })
         .find((one) => one.name === child)!;
-      entry.parentPath = String(name);
+      entry.parentPath = folder;
       const below =
-        options.recursive === true && entry.isDirectory()
-          ? readdir(join(String(name), child), options)
-          : [];
-      return options.withFileTypes === true
-        ? [entry, ...below]
-        : [child, ...below.map((each) => join(child, each as string))];
+        isRecursive && entry.isDirectory() ? listEntries(join(folder, child), true) : [];
+      return [entry, ...below];
     });
 }
 
+function readdir(name: PathLike, given?: Options | BufferEncoding): (string | Buffer | Dirent)[] {
+  const { withFileTypes = false, recursive = false } = optionsOf(given);
+  const folder = name instanceof URL ? pathOf(name) : String(name);
+  if (!withFileTypes && !recursive)
+    return overlay()
+      .list(pathOf(folder))
+      .map((child) => encode(child, given));
+  return listEntries(folder, recursive).map((entry) =>
+    withFileTypes
+      ? Object.assign(entry, { name: encode(entry.name, given) })
+      : encode(relative(folder, join(entry.parentPath, entry.name)), given),
+  );
+}
+
 /** A folder's entries as they were when it was opened. */
-function opendir(name: PathLike, options?: Options): object {
-  const entries = readdir(name, { ...options, withFileTypes: true });
+function opendir(name: PathLike, options?: Options | BufferEncoding): object {
+  const entries = readdir(name, { ...optionsOf(options), withFileTypes: true });
   const readSync = (): unknown => entries.shift() ?? null;
   const later = (work: () => unknown) => (callback?: (error: null, result: unknown) => void) => {
     const result = Promise.resolve(work());
@@ -238,26 +269,32 @@ function opendir(name: PathLike, options?: Options): object {
   };
 }
 
-function copyFile(from: PathLike, to: PathLike, mode = 0): void {
-  writeFile(to, readFile(from), { flag: mode & fs.constants.COPYFILE_EXCL ? 'wx' : 'w' });
-}
-
-function cp(from: PathLike, to: PathLike): void {
-  const isFolder = fs.statSync(locate(from)).isDirectory();
-  mkdir(isFolder ? to : dirname(pathOf(to)), { recursive: true });
-  if (!isFolder) copyFile(from, to);
-  else
-    for (const child of overlay().list(pathOf(from)))
-      cp(join(pathOf(from), child), join(pathOf(to), child));
+function copyFile(from: PathLike, to: PathLike, flags = 0): void {
+  const flag = flags & fs.constants.COPYFILE_EXCL ? 'wx' : 'w';
+  // A copy of a read-only file stays writable, so that paxcheck can undo its writes.
+  writeFile(to, readFile(from), {
+    flag,
+    mode: fs.statSync(locate(from)).mode | fs.constants.S_IWUSR,
+  });
 }
 
 /** An old file keeps its attributes. */
 const marking =
-  (mark: (path: string, ...values: never[]) => void) =>
-  (name: PathLike, ...values: never[]): void => {
-    if (overlay().isOwn(pathOf(name))) mark(locate(name), ...values);
-    else fs.statSync(locate(name));
+  <Values extends unknown[]>(mark: (path: string, ...values: Values) => void) =>
+  (file: PathLike | number, ...values: Values): void => {
+    const path = typeof file === 'number' ? descriptors.pathOf(file, 'fchmod') : pathOf(file);
+    if (path === undefined) return;
+    if (overlay().isOwn(path)) mark(locate(path), ...values);
+    else fs.statSync(locate(path));
   };
+
+const chmod = marking<[mode: string | number]>(fs.chmodSync);
+const utimes = marking<[accessed: TimeLike, modified: TimeLike]>(fs.utimesSync);
+
+/** The program may write to any old file that it can see. */
+function access(name: PathLike, mode = 0): void {
+  fs.accessSync(locate(name), overlay().isOwn(pathOf(name)) ? mode : mode & ~fs.constants.W_OK);
+}
 
 function realpath(name: PathLike): string {
   const path = pathOf(name);
@@ -277,15 +314,9 @@ function link(): never {
 
 export const CALLS = {
   ...{ open, readFile, writeFile, exists, mkdir, mkdtemp, unlink, rmdir, rm, rename, readdir },
-  ...{ opendir, copyFile, cp, realpath, link, symlink: link },
-  ...{
-    fchmod: ignore,
-    fchown: ignore,
-    futimes: ignore,
-    chown: ignore,
-    lchown: ignore,
-    lutimes: ignore,
-  },
+  ...{ opendir, copyFile, access, link, symlink: link },
+  ...{ chmod, fchmod: chmod, utimes, futimes: utimes, lutimes: utimes },
+  ...{ chown: ignore, fchown: ignore, lchown: ignore },
   appendFile: writingWith('a'),
   close: descriptors.close,
   fsync: descriptors.sync,
@@ -313,10 +344,7 @@ export const CALLS = {
     fs.fstatSync(descriptors.realDescriptorOf(descriptor), options),
   stat: (name: PathLike, options?: StatOptions) => fs.statSync(locate(name), options),
   lstat: (name: PathLike, options?: StatOptions) => fs.lstatSync(locate(name), options),
-  statfs: (name: PathLike) => fs.statfsSync(locate(name)),
-  // The program may write to any path that it can see.
-  access: (name: PathLike) => fs.accessSync(locate(name)),
-  readlink: (name: PathLike) => fs.readlinkSync(locate(name)),
-  chmod: marking(fs.chmodSync),
-  utimes: marking(fs.utimesSync),
+  statfs: (name: PathLike, options?: StatFsOptions) => fs.statfsSync(locate(name), options),
+  realpath: (name: PathLike, options?: Options) => encode(realpath(name), options),
+  readlink: (name: PathLike, options?: Options) => encode(fs.readlinkSync(locate(name)), options),
 };

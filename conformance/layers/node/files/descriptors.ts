@@ -5,6 +5,7 @@ import { systemError } from '../network/handle.js';
 import { real } from '../real.js';
 import { terminal } from '../runtime/console.js';
 import { perStart } from '../start.js';
+import { type Device, findDevice } from './devices.js';
 import { journal } from './journal.js';
 import { overlay } from './overlay.js';
 
@@ -17,6 +18,7 @@ const FIRST_DESCRIPTOR = 20;
 interface OpenFile {
   readonly realDescriptor: number;
   readonly flags: number;
+  readonly device?: Device;
   /** Undefined for an old file or a device, and once the file is no longer linked. */
   path: string | undefined;
   position: number;
@@ -60,24 +62,29 @@ function openOwn(path: string, flags: number, mode: number | string | undefined)
   return realDescriptor;
 }
 
+function add(file: Omit<OpenFile, 'position'>): number {
+  let descriptor = FIRST_DESCRIPTOR;
+  while (openFiles().has(descriptor)) descriptor++;
+  openFiles().set(descriptor, { ...file, position: 0 });
+  return descriptor;
+}
+
 export function open(path: string, given: string | number, mode?: number | string): number {
-  const [files, flags] = [overlay(), parseFlags(given)];
+  const [files, flags, device] = [overlay(), parseFlags(given), findDevice(path)];
+  if (typeof device === 'number') return device;
+  if (device !== undefined) {
+    if (flags & O_EXCL) throw systemError('EEXIST', 'open');
+    // Only `fstat` uses the real device.
+    return add({ realDescriptor: fs.openSync(path, O_RDONLY), flags, device, path: undefined });
+  }
   const changes = (flags & (O_WRONLY | O_RDWR | O_CREAT)) !== 0;
   if (!changes) files.noteReading(path);
   const realDescriptor = changes
     ? openOwn(path, flags, mode)
     : fs.openSync(files.locate(path), flags);
-  let descriptor = FIRST_DESCRIPTOR;
-  while (openFiles().has(descriptor)) descriptor++;
   // An old folder may get files of the node before it is synced.
   const isListed = changes || files.isOwn(path) || fs.fstatSync(realDescriptor).isDirectory();
-  openFiles().set(descriptor, {
-    realDescriptor,
-    flags,
-    path: isListed ? path : undefined,
-    position: 0,
-  });
-  return descriptor;
+  return add({ realDescriptor, flags, path: isListed ? path : undefined });
 }
 
 export function close(descriptor: number): void {
@@ -89,9 +96,14 @@ export function close(descriptor: number): void {
 export const realDescriptorOf = (descriptor: number): number =>
   isScreen(descriptor) ? descriptor : find(descriptor, 'fstat').realDescriptor;
 
+/** Returns undefined for an old file or a device, and once the file is no longer linked. */
+export const pathOf = (descriptor: number, syscall: string): string | undefined =>
+  isScreen(descriptor) ? undefined : find(descriptor, syscall).path;
+
 /** Without a position, these two use the file's own, and move it. */
 export function read(descriptor: number, into: Uint8Array, position?: number): number {
   const file = find(descriptor, 'read');
+  if (file.device !== undefined) return file.device.read(into);
   const count = fs.readSync(file.realDescriptor, into, 0, into.length, position ?? file.position);
   if (position === undefined) file.position += count;
   return count;
@@ -103,6 +115,7 @@ export function write(descriptor: number, data: Buffer, position?: number): numb
     return data.length;
   }
   const file = find(descriptor, 'write');
+  if (file.device !== undefined) return file.device.write(data);
   // Linux ignores the position for a file that is opened to append.
   const offset =
     file.flags & O_APPEND ? fs.fstatSync(file.realDescriptor).size : (position ?? file.position);
@@ -121,7 +134,7 @@ export function truncate(descriptor: number, size = 0): void {
 }
 
 export function sync(descriptor: number): void {
-  const path = isScreen(descriptor) ? undefined : find(descriptor, 'fsync').path;
+  const path = pathOf(descriptor, 'fsync');
   if (path !== undefined && overlay().isOwn(path)) journal().add('sync', path);
 }
 

@@ -1,13 +1,16 @@
 /** node:fs in its three styles. Each start gets a copy, since packages such as graceful-fs patch it. */
 
 import { EventEmitter } from 'node:events';
-import type { ReadStream, WriteStream } from 'node:fs';
+import type { CopyOptions, ReadStream, WriteStream } from 'node:fs';
 import { type Interface, createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { refusing } from '../failures.js';
+import { abortError, refusing } from '../failures.js';
 import { real } from '../real.js';
-import { CALLS, type Options, checkArguments, invalidArgument, optionsOf } from './calls.js';
-import { type CallName, type Callback, callLater, callNow, promised } from './later.js';
+import { withResultNames } from '../replace.js';
+import { type Options, checkArguments, invalidArgument, optionsOf } from './calls.js';
+import { askFilter } from './copy.js';
+import { type CallName, type Callback, CALL_NAMES, callLater, callNow, promised } from './later.js';
+import type { PathLike } from './overlay.js';
 
 type Members = Record<string, unknown>;
 type FileStream = ReadStream | WriteStream;
@@ -35,6 +38,10 @@ async function promisedCount(name: CallName, ...given: unknown[]): Promise<objec
   return { [count]: await promised(name, ...args), [buffer]: args[1] };
 }
 
+async function promisedCopy(from: PathLike, to: PathLike, options?: CopyOptions): Promise<void> {
+  await promised('cp', from, to, options?.filter ? await askFilter(from, to, options) : options);
+}
+
 function withCallback(name: CallName): (...args: unknown[]) => void {
   const call = (...given: unknown[]): void => {
     const hasCallback = typeof given.at(-1) === 'function';
@@ -42,17 +49,20 @@ function withCallback(name: CallName): (...args: unknown[]) => void {
     const callback = (hasCallback ? given.pop() : () => undefined) as Callback;
     checkArguments(name, given);
     const args = withBuffer(name, given);
+    if (name === 'cp') {
+      const answer = (error: unknown = null): void => process.nextTick(callback, error);
+      promisedCopy(...(args as Parameters<typeof promisedCopy>)).then(answer, answer);
+      return;
+    }
     callLater(name, args, (error, result) => {
       if (name === 'exists') callback(result);
       else if (error !== null || result === undefined) callback(error);
       else callback(null, result, ...(name in COUNTS ? [args[1]] : []));
     });
   };
-  if (name in COUNTS)
-    return Object.assign(call, { [promisify.custom]: promisedCount.bind(null, name) });
   return name === 'exists'
     ? Object.assign(call, { [promisify.custom]: promised.bind(null, name) })
-    : call;
+    : withResultNames(call, real.fs[name]);
 }
 
 /** Whatever the layer does not simulate ends the test. */
@@ -70,7 +80,10 @@ const promises = refuseFunctions(real.fs.promises, 'fs.promises');
 /** Node's own streams accept another implementation of the calls. */
 function withOwnCalls(stream: FileStream, options: unknown): object {
   const given = (typeof options === 'string' ? { encoding: options } : (options ?? {})) as Members;
-  return { ...given, ...(given.fd instanceof FileHandle ? given.fd[LEND](stream) : { fs }) };
+  return {
+    ...given,
+    ...(given.fd instanceof FileHandle ? given.fd[LEND](stream) : { fs: given.fs ?? fs }),
+  };
 }
 
 const isSequence = (data: unknown): data is AsyncIterable<unknown> =>
@@ -87,12 +100,19 @@ async function writeAll(
   given?: Options | BufferEncoding | null,
 ): Promise<unknown> {
   if (!isSequence(data)) return promised(name, file, data, given);
-  const { flag = name === 'writeFile' ? 'w' : 'a', mode, encoding, flush } = optionsOf(given);
+  const {
+    flag = name === 'writeFile' ? 'w' : 'a',
+    mode,
+    encoding,
+    flush,
+    signal,
+  } = optionsOf(given);
+  if (signal?.aborted === true) throw abortError(signal);
   const descriptor = file instanceof FileHandle ? file.fd : file;
   const own =
     typeof descriptor === 'number' ? descriptor : await promised('open', file, flag, mode);
   try {
-    for await (const chunk of data) await promised('writeFile', own, chunk, { encoding });
+    for await (const chunk of data) await promised('writeFile', own, chunk, { encoding, signal });
     if (flush === true) await promised('fsync', own);
   } finally {
     if (own !== descriptor) await promised('close', own);
@@ -129,8 +149,8 @@ class FileHandle extends EventEmitter {
   readv = refusing('FileHandle.readv');
   readableWebStream = refusing('FileHandle.readableWebStream');
   chown = (): Promise<unknown> => this.#call('fchown', []);
-  chmod = (): Promise<unknown> => this.#call('fchmod', []);
-  utimes = (): Promise<unknown> => this.#call('futimes', []);
+  chmod = (...args: unknown[]): Promise<unknown> => this.#call('fchmod', args);
+  utimes = (...args: unknown[]): Promise<unknown> => this.#call('futimes', args);
   sync = (): Promise<unknown> => this.#call('fsync', []);
   datasync = (): Promise<unknown> => this.#call('fdatasync', []);
 
@@ -183,11 +203,12 @@ class FileHandle extends EventEmitter {
   }
 }
 
-for (const name of Object.keys(CALLS) as CallName[]) {
+for (const name of CALL_NAMES) {
   fs[`${name}Sync`] = (...args: unknown[]): unknown => callNow(name, args);
   fs[name] = withCallback(name);
   if (name in promises) promises[name] = promised.bind(null, name);
 }
+promises.cp = promisedCopy;
 promises.writeFile = writeAll.bind(null, 'writeFile');
 promises.appendFile = writeAll.bind(null, 'appendFile');
 promises.open = async (...args: unknown[]): Promise<FileHandle> =>

@@ -21,12 +21,13 @@ export const directory = perStart(() => ({
   portCount: 0,
 }));
 
-export function resolveName(name: string): string {
+export function resolveName(name: string, family: 4 | 6 = 4): string {
   if (isIP(name) !== 0) return name;
-  if (name === '' || name === 'localhost') return LOOPBACK;
+  if (name === '' || name === 'localhost') return family === 4 ? LOOPBACK : '::1';
   let hash = 0x811c9dc5; // FNV-1a
   for (const byte of Buffer.from(name)) hash = Math.imul(hash ^ byte, 0x01000193);
-  const ip = `10.${(hash >>> 16) & 255}.${(hash >>> 8) & 255}.${1 + ((hash >>> 0) % 254)}`;
+  const ipv4 = `10.${(hash >>> 16) & 255}.${(hash >>> 8) & 255}.${1 + ((hash >>> 0) % 254)}`;
+  const ip = family === 4 ? ipv4 : `::ffff:${ipv4}`;
   names.set(ip, name);
   return ip;
 }
@@ -35,9 +36,36 @@ export const nameOf = (ip: string): string => names.get(ip) ?? ip;
 
 export const isGroup = (ip: string): boolean => /^(22[4-9]|23\d)\.|\.255$|^ff..:/i.test(ip);
 
+const isWildcard = (ip: string): boolean => ip === '0.0.0.0' || ip === '::';
+
+/** Where a socket is bound, and with which of its options. */
+export interface Binding {
+  readonly address: Address;
+  readonly isIpv6Only: boolean;
+  readonly sharesPort: boolean;
+}
+
+function covers({ address: [own], isIpv6Only }: Binding, host: string): boolean {
+  const ip = resolveName(host);
+  if (!isWildcard(own)) return own === ip;
+  return isIP(ip) === isIP(own) || (own === '::' && !isIpv6Only);
+}
+
+/** True if the system would refuse the second of these with EADDRINUSE. */
+export const collide = (one: Binding, other: Binding): boolean =>
+  one.address[1] === other.address[1] &&
+  !(one.sharesPort && other.sharesPort) &&
+  (covers(one, other.address[0]) || covers(other, one.address[0]));
+
+/** Chooses among the sockets at one port. A node answers to any host that `nodeOf` gives it. */
+export const chooseSocket = <Socket extends { readonly binding: Binding }>(
+  sockets: readonly Socket[],
+  host: string,
+): Socket | undefined => sockets.find(({ binding }) => covers(binding, host)) ?? sockets[0];
+
 /** Returns the name under which a peer sees a socket that is bound to `ip`. */
 export const sourceOf = (ip = '0.0.0.0'): string =>
-  ['0.0.0.0', '::'].includes(ip) || isGroup(ip) ? directory().hostname : nameOf(ip);
+  isWildcard(ip) || isGroup(ip) ? directory().hostname : nameOf(ip);
 
 /** Fills in the object that Node passes to a handle's `getsockname`. */
 export function describeAddress(out: object, [host, port]: Address): number {

@@ -3,10 +3,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import dgram from 'node:dgram';
 import dns from 'node:dns';
+import { refusing } from '../failures.js';
 import { cause, findStack, isExplaining } from '../lines.js';
 import { clientWork, perStart } from '../start.js';
 import {
   type Address,
+  type Binding,
+  chooseSocket,
+  collide,
   describeAddress,
   findNode,
   isGroup,
@@ -18,6 +22,7 @@ import { Handle, acceptOptions, findMember, statusOf } from './handle.js';
 import { Labeller } from './labels.js';
 
 const MAX_BYTES = 65_507;
+const DEFAULT_BUFFER_BYTES = 212_992;
 
 export interface Datagram {
   readonly udp: string;
@@ -25,12 +30,19 @@ export interface Datagram {
   readonly to: Address;
 }
 
+type Lookup = (host: string | undefined, callback: () => void) => void;
+
 interface PrivateState {
-  handle: { close(): void };
+  /** Null once the socket is closed. */
+  handle: { close(): void; lookup: Lookup } | null;
   reuseAddr?: boolean;
+  reusePort?: boolean;
+  ipv6Only?: boolean;
   /** The calls of `send` that wait until the socket is bound. */
   queue?: (() => void)[];
 }
+
+const isBroadcast = (ip: string): boolean => ip.endsWith('.255');
 
 const boundHandles = perStart(() => new Set<DatagramHandle>());
 
@@ -39,27 +51,48 @@ export const awaitsDatagrams = (): boolean => boundHandles().size > 0;
 class DatagramHandle extends Handle {
   /** Node sets it. */
   declare onmessage: (size: number, handle: this, data: Buffer, from: object) => void;
-  private address: Address = ['0.0.0.0', 0];
+  binding: Binding;
   private peer: Address | undefined;
   private readonly groups = new Set<string>();
+  private hearsItself = true;
+  private readonly bufferSizes = { receiving: DEFAULT_BUFFER_BYTES, sending: DEFAULT_BUFFER_BYTES };
   private readonly inOwnContext = AsyncLocalStorage.snapshot();
 
-  constructor(private readonly sharesPort: boolean) {
+  constructor(
+    { reuseAddr, reusePort, ipv6Only }: PrivateState,
+    readonly lookup: Lookup = (host, callback) => dns.lookup(host ?? 'localhost', callback),
+  ) {
     super();
+    this.binding = {
+      address: ['0.0.0.0', 0],
+      isIpv6Only: ipv6Only === true,
+      sharesPort: reuseAddr === true || reusePort === true,
+    };
   }
 
-  lookup(host: string | undefined, callback: () => void): void {
-    dns.lookup(host ?? 'localhost', callback);
+  private get address(): Address {
+    return this.binding.address;
   }
 
   bind(host: string, port: number): number {
-    const isTaken = (wanted: number): boolean =>
-      boundHandles()
-        .values()
-        .some(({ address }) => address[1] === wanted);
-    if (port > 0 && isTaken(port) && !this.sharesPort) return statusOf('EADDRINUSE');
-    this.address = [host, port || takeFreePort(isTaken)];
+    const others = [...boundHandles()];
+    const isTaken = (free: number): boolean => others.some(({ address }) => address[1] === free);
+    const wanted: Binding = { ...this.binding, address: [host, port || takeFreePort(isTaken)] };
+    if (others.some(({ binding }) => collide(binding, wanted))) return statusOf('EADDRINUSE');
+    this.binding = wanted;
     boundHandles().add(this);
+    return 0;
+  }
+
+  /** A size of 0 only asks. No buffer ever overflows. */
+  bufferSize(size: number, isReceiving: boolean): number {
+    const side = isReceiving ? 'receiving' : 'sending';
+    if (size > 0) this.bufferSizes[side] = size;
+    return this.bufferSizes[side];
+  }
+
+  setMulticastLoopback(flag: number): number {
+    this.hearsItself = flag !== 0;
     return 0;
   }
 
@@ -91,17 +124,22 @@ class DatagramHandle extends Handle {
     const to = this.peer ?? [nameOf(ip), port];
     const from: Address = [sourceOf(this.address[0]), this.address[1]];
     const wire: Datagram = { udp: data.toString('base64'), from, to };
-    const peers = isGroup(to[0]) ? start.host.nodes : [findNode(to) ?? []].flat();
+    const skipsItself = !this.hearsItself && !isBroadcast(to[0]);
+    const peers = isGroup(to[0])
+      ? start.host.nodes.filter((node) => node !== start.host.id || !skipsItself)
+      : [findNode(to) ?? []].flat();
     for (const peer of start.hasEnded ? [] : peers)
       if (peer === start.host.id && clientWork.getStore() && !isGroup(to[0])) receiveDatagram(wire);
       else start.send(peer, new Labeller().label(data), wire, wire.udp.length, cause.getStore());
     return data.length + 1;
   }
 
-  /** Returns true if the datagram is for this socket. */
-  offer({ udp, from, to: [host, port] }: Datagram): boolean {
-    const hears = !isGroup(host) || host.endsWith('.255') || this.groups.has(host);
-    if (port !== this.address[1] || !hears || (this.peer && this.peer[1] !== from[1])) return false;
+  hears({ from, to: [host, port] }: Datagram): boolean {
+    const isMember = !isGroup(host) || isBroadcast(host) || this.groups.has(host);
+    return port === this.address[1] && isMember && (!this.peer || this.peer[1] === from[1]);
+  }
+
+  receive({ udp, from }: Datagram): void {
     const [data, sender] = [Buffer.from(udp, 'base64'), {}];
     describeAddress(sender, from);
     this.inOwnContext(() =>
@@ -109,7 +147,6 @@ class DatagramHandle extends Handle {
         if (boundHandles().has(this)) this.onmessage(data.length, this, data, sender);
       }),
     );
-    return true;
   }
 
   getsockname(out: object): number {
@@ -126,8 +163,10 @@ class DatagramHandle extends Handle {
 }
 
 export function receiveDatagram(datagram: Datagram): void {
-  for (const handle of [...boundHandles()].reverse())
-    if (handle.offer(datagram) && !isGroup(datagram.to[0])) return;
+  const [host] = datagram.to;
+  const hearing = [...boundHandles()].reverse().filter((handle) => handle.hears(datagram));
+  for (const handle of isGroup(host) ? hearing : [chooseSocket(hearing, host)])
+    handle?.receive(datagram);
 }
 
 /** Returns the key under which a handle has its socket. Throws if this release of Node does not fit. */
@@ -135,18 +174,15 @@ export function replaceDatagrams(): PropertyKey {
   const sample = dgram.createSocket('udp4');
   const stateKey = findMember(sample, 'state symbol');
   const stateOf = (socket: object): PrivateState => Reflect.get(socket, stateKey) as PrivateState;
-  const ownerKey = findMember(stateOf(sample).handle, 'owner_symbol');
+  const ownerKey = findMember(stateOf(sample).handle!, 'owner_symbol');
   sample.close();
   acceptOptions(DatagramHandle.prototype, [
-    ...['recvStart', 'recvStop', 'bufferSize', 'getSendQueueCount', 'getSendQueueSize'],
-    ...[
-      'setBroadcast',
-      'setTTL',
-      'setMulticastTTL',
-      'setMulticastLoopback',
-      'setMulticastInterface',
-    ],
+    ...['recvStart', 'recvStop', 'getSendQueueCount', 'getSendQueueSize'],
+    ...['setBroadcast', 'setTTL', 'setMulticastTTL', 'setMulticastInterface'],
   ]);
+  Object.assign(DatagramHandle.prototype, {
+    addSourceSpecificMembership: refusing('source-specific multicast. Use `addMembership` instead'),
+  });
   const send = Reflect.get(dgram.Socket.prototype, 'send') as (...args: unknown[]) => void;
   dgram.Socket.prototype.send = function (this: object, ...args: unknown[]): void {
     if (!isExplaining()) {
@@ -163,10 +199,12 @@ export function replaceDatagrams(): PropertyKey {
   function Socket(...args: unknown[]): object {
     const socket = new RealSocket(...args);
     const state = stateOf(socket);
+    // A signal that is already aborted has closed it.
+    if (state.handle === null) return socket;
     state.handle.close();
-    state.handle = Object.assign(new DatagramHandle(state.reuseAddr === true), {
-      [ownerKey]: socket,
-    });
+    const hasOwnLookup = (args[0] as Partial<dgram.SocketOptions>).lookup !== undefined;
+    const handle = new DatagramHandle(state, hasOwnLookup ? state.handle.lookup : undefined);
+    state.handle = Object.assign(handle, { [ownerKey]: socket });
     return socket;
   }
   Socket.prototype = dgram.Socket.prototype;

@@ -1,5 +1,6 @@
 /** What node:http2 needs beyond a simulated socket. */
 
+import { once } from 'node:events';
 import type {
   ClientHttp2Session,
   Http2Session,
@@ -8,6 +9,7 @@ import type {
   ServerStreamResponseOptions,
 } from 'node:http2';
 import type { Socket } from 'node:net';
+import { promisify } from 'node:util';
 import { noteWrite } from '../lines.js';
 import { Timeout } from '../runtime/timers.js';
 import { Connection } from './connection.js';
@@ -126,8 +128,16 @@ function adapt(session: Session): Session {
 export function adaptHttp2(): void {
   const http2 = process.getBuiltinModule('node:http2');
   const { connect, createServer } = http2;
+  const connectAdapted = (...args: Parameters<typeof connect>): Session => adapt(connect(...args));
+  async function connectPromised(...args: Parameters<typeof connect>): Promise<Session> {
+    const session = connectAdapted(...args);
+    const socket = Reflect.get(session.socket, 'stream') as Socket;
+    // The session only sees the wrapper, which counts as connected at once.
+    await Promise.all([once(session, 'connect'), socket.connecting && once(socket, 'connect')]);
+    return session;
+  }
   Object.assign(http2, {
-    connect: (...args: Parameters<typeof connect>) => adapt(connect(...args)),
+    connect: Object.assign(connectAdapted, { [promisify.custom]: connectPromised }),
     createServer: (...args: Parameters<typeof createServer>) =>
       createServer(...args)
         .on('session', dropDates)

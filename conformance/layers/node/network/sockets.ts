@@ -5,12 +5,21 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import net from 'node:net';
-import { limit } from '../failures.js';
+import { limit, refusing } from '../failures.js';
 import { type Stack, findOwnLine } from '../frames.js';
 import { noteWrite, takeWrite } from '../lines.js';
 import { Timeout } from '../runtime/timers.js';
 import { current, findRunning, perStart } from '../start.js';
-import { type Address, describeAddress, nameOf, sourceOf, takeFreePort } from './addresses.js';
+import {
+  type Address,
+  type Binding,
+  chooseSocket,
+  collide,
+  describeAddress,
+  nameOf,
+  sourceOf,
+  takeFreePort,
+} from './addresses.js';
 import { Handle, acceptOptions, findMember, statusOf, systemError } from './handle.js';
 import type { Stream } from './stream.js';
 import { keyOf, tcp } from './tcp.js';
@@ -30,6 +39,18 @@ interface PrivateSocket extends net.Socket {
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
 type Done = (error?: Error) => void;
+
+/** libuv's flags for binding a TCP socket. */
+const IPV6_ONLY = 1;
+const REUSE_PORT = 2;
+
+const listenerHandles = perStart(() => new Set<ListenerHandle>());
+
+const listListeners = (address: Address): ListenerHandle[] =>
+  [...listenerHandles()].filter(({ binding }) => keyOf(binding.address) === keyOf(address));
+
+const isInUse = (wanted: Binding): boolean =>
+  listListeners(wanted.address).some(({ binding }) => collide(binding, wanted));
 
 /** What a server accepts does not belong to the client that dialed. */
 const inEmptyContext = AsyncLocalStorage.snapshot();
@@ -56,7 +77,7 @@ class SocketHandle extends Handle {
   socket: PrivateSocket | undefined;
   stream: Stream | undefined;
   private connecting: Request | undefined;
-  private bound: string | undefined;
+  private bound: Address | undefined;
   private hasEnded = false;
   private isDue = false;
   private readonly inOwnContext = AsyncLocalStorage.snapshot();
@@ -76,9 +97,9 @@ class SocketHandle extends Handle {
   connect(request: Request, host: string, port = 0): number {
     if (this.start.hasEnded) return 0;
     this.connecting = request;
-    this.attach(
-      tcp().dial([sourceOf(this.bound), takeFreePort()], [nameOf(host), port], this.line),
-    );
+    const [localHost, localPort = 0] = this.bound ?? [];
+    const local: Address = [sourceOf(localHost), localPort || takeFreePort()];
+    this.attach(tcp().dial(local, [nameOf(host), port], this.line));
     return 0;
   }
 
@@ -86,9 +107,14 @@ class SocketHandle extends Handle {
     return this.connect(request, host, port);
   }
 
-  bind(host: string): number {
-    this.bound = host;
-    return 0;
+  bind(host: string, port = 0): number {
+    this.bound = [host, port];
+    const isTaken = isInUse({ address: this.bound, isIpv6Only: false, sharesPort: false });
+    return isTaken ? statusOf('EADDRINUSE') : 0;
+  }
+
+  bind6(host: string, port?: number): number {
+    return this.bind(host, port);
   }
 
   private schedule(): void {
@@ -168,7 +194,8 @@ class SocketHandle extends Handle {
   }
 
   getsockname(out: object): number {
-    return this.stream ? describeAddress(out, this.stream.local) : statusOf('ENOTCONN');
+    const local = this.stream?.local ?? this.bound;
+    return local ? describeAddress(out, local) : statusOf('ENOTCONN');
   }
 
   getpeername(out: object): number {
@@ -179,26 +206,34 @@ class SocketHandle extends Handle {
 class ListenerHandle extends Handle {
   /** Node sets it. */
   declare onconnection: (status: number, handle: SocketHandle) => void;
-  private readonly address: Address;
+  readonly binding: Binding;
   private isListening = false;
 
   /** A Unix socket has its path as `host`, and a negative port. */
-  constructor(host: string | null, port: number) {
+  constructor(host: string | null, port: number, flags = 0) {
     super();
     const isTaken = (free: number): boolean => tcp().listeners.has(free);
-    this.address = [host ?? '::', port < 0 ? 0 : port || takeFreePort(isTaken)];
+    this.binding = {
+      address: [host ?? '::', port < 0 ? 0 : port || takeFreePort(isTaken)],
+      isIpv6Only: (flags & IPV6_ONLY) !== 0,
+      sharesPort: (flags & REUSE_PORT) !== 0,
+    };
   }
 
   listen(): number {
-    const { listeners } = tcp();
-    if (listeners.has(keyOf(this.address))) return statusOf('EADDRINUSE');
+    const { address } = this.binding;
+    const isTaken = address[1] === 0 ? listListeners(address).length > 0 : isInUse(this.binding);
+    if (isTaken) return statusOf('EADDRINUSE');
     this.isListening = !this.start.hasEnded;
-    if (this.isListening)
-      listeners.set(keyOf(this.address), (stream) => inEmptyContext(() => this.accept(stream)));
+    if (!this.isListening) return 0;
+    listenerHandles().add(this);
+    tcp().listeners.set(keyOf(address), (stream) =>
+      inEmptyContext(() => chooseSocket(listListeners(address), stream.local[0])!.accept(stream)),
+    );
     return 0;
   }
 
-  private accept(stream: Stream): void {
+  accept(stream: Stream): void {
     this.start.soon(() => {
       const handle = new SocketHandle();
       handle.attach(stream);
@@ -208,11 +243,13 @@ class ListenerHandle extends Handle {
   }
 
   getsockname(out: object): number {
-    return describeAddress(out, this.address);
+    return describeAddress(out, this.binding.address);
   }
 
   close(callback?: () => void): void {
-    if (this.isListening) tcp().listeners.delete(keyOf(this.address));
+    const { address } = this.binding;
+    if (listenerHandles().delete(this) && listListeners(address).length === 0)
+      tcp().listeners.delete(keyOf(address));
     this.isListening = false;
     if (callback !== undefined) this.start.soon(callback);
   }
@@ -273,6 +310,18 @@ function replaceIdleTimers(): void {
   );
 }
 
+/** With `autoSelectFamily`, Node would try each address in turn with a real handle. */
+function useFirstAddress(options: net.TcpSocketConnectOpts): net.TcpSocketConnectOpts {
+  const { lookup } = options;
+  const lookUpFirst: net.LookupFunction = (name, hints, callback) =>
+    lookup!(name, hints, (error, found, family) =>
+      Array.isArray(found)
+        ? callback(error, found[0]?.address ?? '', found[0]?.family)
+        : callback(error, found, family),
+    );
+  return { ...options, autoSelectFamily: false, ...(lookup && { lookup: lookUpFirst }) };
+}
+
 /** Throws if this release of Node does not fit. */
 export function replaceSockets(ownerKey: PropertyKey): void {
   const { prototype } = net.Socket;
@@ -288,21 +337,25 @@ export function replaceSockets(ownerKey: PropertyKey): void {
       this.socket = socket;
     },
   });
-  acceptOptions(SocketHandle.prototype, ['bind6', 'setNoDelay', 'setKeepAlive']);
-  net.setDefaultAutoSelectFamily(false);
+  acceptOptions(SocketHandle.prototype, ['setNoDelay', 'setKeepAlive']);
+  acceptOptions(ListenerHandle.prototype, ['fchmod']);
+  const normalize = Reflect.get(net, findMember(net, '_normalizeArgs')) as (
+    args: unknown[],
+  ) => [net.TcpSocketConnectOpts, unknown];
+  Object.assign(net, {
+    BoundSocket: refusing('net.BoundSocket. Give the address to `listen` or `connect` instead'),
+  });
   wrap(
     prototype,
     'connect',
     (original) =>
       function (...args: unknown[]) {
         if ('encrypted' in this) throw limit('TLS. Configure the program to connect without it');
-        // Each address is tried in turn with a real handle, but a name has only one here.
-        for (const options of args.flat())
-          if (typeof options === 'object' && options !== null && 'autoSelectFamily' in options)
-            options.autoSelectFamily = false;
+        // `net.connect` passes a list that it has normalized already.
+        const [options, listener] = normalize(args.flat());
         const line = current().step.faults.refusal === true ? findOwnLine() : '';
         if (this._handle === null || this.destroyed) setHandle.call(this, new SocketHandle(line));
-        return original.apply(this, args);
+        return original.call(this, useFirstAddress(options), listener);
       },
   );
   wrap(
@@ -319,10 +372,13 @@ export function replaceSockets(ownerKey: PropertyKey): void {
     net.Server.prototype,
     '_listen2',
     (original) =>
-      function (host: string | null, port: number, ...rest: unknown[]) {
+      function (host: string | null, port: number, ...rest: (number | undefined)[]) {
+        const [_family, _backlog, descriptor, flags] = rest;
+        if (descriptor !== undefined)
+          throw limit('a socket that the program inherits. Configure it to listen on a port');
         if ('setSecureContext' in this)
           throw limit('TLS. Configure the program to listen without it');
-        this._handle = new ListenerHandle(host, port);
+        this._handle = new ListenerHandle(host, port, flags);
         return original.call(this, host, port, ...rest);
       },
   );

@@ -1,7 +1,8 @@
 /** What Node does on other threads would end at a time that does not repeat, or in another node's step. */
 
+import { replaceFunctions } from '../replace.js';
 import { current } from '../start.js';
-import { randomFraction } from './clock.js';
+import { fillRandomly, randomFraction } from './clock.js';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 type Functions = Record<string, AnyFunction>;
@@ -17,19 +18,15 @@ const withCallback =
     return undefined;
   };
 
-function fillRandomly(view: NodeJS.ArrayBufferView, offset = 0, size?: number): unknown {
-  const bytes = ArrayBuffer.isView(view)
-    ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
-    : new Uint8Array(view);
-  const end = size === undefined ? bytes.length : offset + size;
-  for (let index = offset; index < end; index++) bytes[index] = randomFraction() * 256;
-  return view;
-}
+const fillWithDigits = (pattern: string): string =>
+  pattern.replaceAll('x', () => Math.floor(randomFraction() * 16).toString(16));
 
-const randomUUID = (): string =>
-  'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replaceAll('x', () =>
-    Math.floor(randomFraction() * 16).toString(16),
-  );
+const randomUUID = (): string => fillWithDigits('xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx');
+
+function randomUUIDv7(): string {
+  const time = Date.now().toString(16).padStart(12, '0');
+  return fillWithDigits(`${time.slice(0, 8)}-${time.slice(8)}-7xxx-8xxx-xxxxxxxxxxxx`);
+}
 
 const randomInt = (low: number, high?: number): number =>
   high === undefined ? randomInt(0, low) : low + Math.floor(randomFraction() * (high - low));
@@ -55,17 +52,19 @@ function takeTurns(owner: Functions, names: readonly string[]): void {
 function replaceCrypto(): void {
   const crypto = process.getBuiltinModule('node:crypto');
   const functions = crypto as unknown as Functions;
-  for (const name of ['pbkdf2', 'scrypt', 'hkdf', 'generateKey', 'generatePrime', 'checkPrime'])
-    functions[name] = withCallback(functions[`${name}Sync`]!);
-  for (const name of ['sign', 'verify']) functions[name] = withCallback(functions[name]!);
-  Object.assign(crypto, {
+  for (const name of Object.keys(crypto).filter((each) => `${each}Sync` in crypto))
+    replaceFunctions(crypto, { [name]: withCallback(functions[`${name}Sync`]!) });
+  for (const name of ['sign', 'verify', 'diffieHellman', 'encapsulate', 'decapsulate'])
+    replaceFunctions(crypto, { [name]: withCallback(functions[name]!) });
+  const randomBytes = withCallback((size) => fillRandomly(Buffer.alloc(size as number)));
+  replaceFunctions(crypto, {
+    ...{ randomUUID, randomUUIDv7, randomBytes },
+    ...{ pseudoRandomBytes: randomBytes, prng: randomBytes, rng: randomBytes },
     generateKeyPair: withCallback(functions.generateKeyPairSync!, (pair) =>
       Object.values(pair as object),
     ),
-    randomUUID,
     randomFillSync: fillRandomly,
     randomFill: withCallback(fillRandomly as AnyFunction),
-    randomBytes: withCallback((size) => fillRandomly(Buffer.alloc(size as number))),
     randomInt: withCallback(randomInt as AnyFunction),
   });
   Object.assign(crypto.webcrypto, { randomUUID, getRandomValues: fillRandomly });

@@ -53,6 +53,58 @@ const numbersOutside = randomNumbers(0, 0);
 export const randomFraction = (): number =>
   (findRunning() ? numbers() : numbersOutside)() / 2 ** 32;
 
+/** As for `crypto.randomFill`, `offset` and `size` count elements. */
+export function fillRandomly<View extends ArrayBufferView | ArrayBuffer>(
+  view: View,
+  offset = 0,
+  size?: number,
+): View {
+  const bytes = ArrayBuffer.isView(view)
+    ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
+    : new Uint8Array(view);
+  const { BYTES_PER_ELEMENT: width = 1 } = view as { BYTES_PER_ELEMENT?: number };
+  const end = size === undefined ? bytes.length : (offset + size) * width;
+  for (let index = offset * width; index < end; index++) bytes[index] = randomFraction() * 256;
+  return view;
+}
+
+interface TemporalNamespace {
+  readonly Now: { timeZoneId(): string };
+  readonly Instant: {
+    fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): ZonedDateTime };
+  };
+}
+
+type ZonedDateTime = Record<`toPlain${'DateTime' | 'Date' | 'Time'}`, () => unknown>;
+
+function replaceTemporal({ Now, Instant }: TemporalNamespace): void {
+  const instant = () => Instant.fromEpochMilliseconds(Date.now());
+  const inZone = (zone: unknown = Now.timeZoneId()): ZonedDateTime =>
+    instant().toZonedDateTimeISO(zone);
+  Object.assign(Now, {
+    instant,
+    zonedDateTimeISO: inZone,
+    plainDateTimeISO: (zone?: unknown) => inZone(zone).toPlainDateTime(),
+    plainDateISO: (zone?: unknown) => inZone(zone).toPlainDate(),
+    plainTimeISO: (zone?: unknown) => inZone(zone).toPlainTime(),
+  });
+}
+
+/** Without an argument, these format the present. */
+function replaceDateFormats(): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
+  Object.defineProperty(prototype, 'format', {
+    get(this: Intl.DateTimeFormat) {
+      const formatDate = format.get!.call(this);
+      return (date: Date | number = Date.now()) => formatDate(date);
+    },
+  });
+  prototype.formatToParts = function (date: Date | number = Date.now()) {
+    return formatToParts.value!.call(this, date);
+  };
+}
+
 export function replaceClocks(): void {
   Math.random = randomFraction;
   performance.now = readUptime;
@@ -60,13 +112,8 @@ export function replaceClocks(): void {
   // The host's `Date` asks this function.
   Date.now = () => Math.floor(readTimeOrigin() + readUptime());
   globalThis.Date = new Proxy(Date, { apply: () => new Date().toString() });
-  const { Temporal } = globalThis as { Temporal?: { Now: object; Instant: InstantClass } };
-  if (Temporal !== undefined)
-    Object.assign(Temporal.Now, {
-      instant: () => Temporal.Instant.fromEpochMilliseconds(Date.now()),
-    });
-}
-
-interface InstantClass {
-  fromEpochMilliseconds(ms: number): unknown;
+  replaceDateFormats();
+  // Node can be built without it.
+  const { Temporal } = globalThis as { Temporal?: TemporalNamespace };
+  if (Temporal !== undefined) replaceTemporal(Temporal);
 }

@@ -4,6 +4,7 @@ import { AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { abortError, codedError } from '../failures.js';
 import { current, perStart } from '../start.js';
 
 const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -24,7 +25,31 @@ export const hasTimerBefore = (timeMs: number): boolean =>
     .pending.values()
     .some((timeout) => timeout.dueMs < timeMs && timeout.hasRef());
 
-export class Timeout {
+abstract class Timer {
+  #hasRef = true;
+
+  abstract close(): unknown;
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}
+
+export class Timeout extends Timer {
   dueMs = 0;
   readonly #start = current();
   readonly #pending = state().pending;
@@ -34,9 +59,9 @@ export class Timeout {
   #name: string | undefined;
   #id: number | undefined;
   #isClosed = false;
-  #hasRef = true;
 
   constructor(callback: () => unknown, ms: number, kind: 'timeout' | 'interval' = 'timeout') {
+    super();
     this.#callback = AsyncResource.bind(callback);
     this.#ms = ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1;
     this.#kind = kind;
@@ -74,53 +99,34 @@ export class Timeout {
     return this;
   }
 
-  ref(): this {
-    this.#hasRef = true;
-    return this;
-  }
-
-  unref(): this {
-    this.#hasRef = false;
-    return this;
-  }
-
-  hasRef(): boolean {
-    return this.#hasRef;
-  }
-
   [Symbol.toPrimitive](): number {
     return (this.#id ??= state().numbered.push(this));
   }
-
-  [Symbol.dispose](): void {
-    this.close();
-  }
 }
 
-class Immediate {
+class Immediate extends Timer {
   #isCleared = false;
 
   constructor(callback: () => unknown) {
+    super();
     current().soon(() => this.#isCleared || callback());
   }
 
   close(): void {
     this.#isCleared = true;
   }
-
-  ref = (): this => this;
-  unref = (): this => this;
-  hasRef = (): boolean => true;
 }
 
 function requireFunction(callback: unknown): void {
   if (typeof callback !== 'function')
-    throw Object.assign(new TypeError('The "callback" argument must be of type function.'), {
-      code: 'ERR_INVALID_ARG_TYPE',
-    });
+    throw codedError(
+      'ERR_INVALID_ARG_TYPE',
+      'The "callback" argument must be of type function.',
+      TypeError,
+    );
 }
 
-function setImmediateInStep(callback: Callback, ...args: unknown[]): Timeout | Immediate {
+function setImmediateInStep(callback: Callback, ...args: unknown[]): Timer {
   requireFunction(callback);
   const run = (): unknown => callback(...args);
   const count = ++current().step.immediateCount;
@@ -138,31 +144,39 @@ const setting =
 
 function clear(timer: unknown): void {
   const found = typeof timer === 'object' ? timer : state().numbered[Number(timer) - 1];
-  if (found instanceof Timeout || found instanceof Immediate) found.close();
+  if (found instanceof Timer) found.close();
 }
 
-interface Abortable {
+interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
+  readonly ref?: boolean | undefined;
 }
 
-function sleep(ms = 1, value?: unknown, { signal }: Abortable = {}): Promise<unknown> {
+function waitFor(
+  setTimer: (callback: () => void) => Timer,
+  value: unknown,
+  { signal, ref = true }: WaitOptions = {},
+): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers();
-  const timeout = new Timeout(() => {
+  const timer = setTimer(() => {
     signal?.removeEventListener('abort', abort);
     resolve(value);
-  }, ms);
+  });
   function abort(): void {
-    timeout.close();
-    const error = new Error('The operation was aborted', { cause: signal?.reason });
-    reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
+    timer.close();
+    reject(abortError(signal!));
   }
+  if (!ref) timer.unref();
   if (signal?.aborted === true) abort();
   else signal?.addEventListener('abort', abort);
   return promise;
 }
 
-const yieldTurn = (value?: unknown): Promise<unknown> =>
-  new Promise((resolve) => setImmediateInStep(resolve, value));
+const sleep = (ms = 1, value?: unknown, options?: WaitOptions): Promise<unknown> =>
+  waitFor((callback) => new Timeout(callback, ms), value, options);
+
+const yieldTurn = (value?: unknown, options?: WaitOptions): Promise<unknown> =>
+  waitFor(setImmediateInStep, value, options);
 
 /** Call it before node:http loads, which keeps the functions that it finds. */
 export function replaceTimers(): void {
@@ -183,7 +197,7 @@ export function replaceTimers(): void {
       for (;;) yield await sleep(...args);
     },
     scheduler: {
-      wait: (ms: number, options?: Abortable) => sleep(ms, undefined, options),
+      wait: (ms: number, options?: WaitOptions) => sleep(ms, undefined, options),
       yield: yieldTurn,
     },
   });
