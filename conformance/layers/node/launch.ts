@@ -12,13 +12,17 @@ import { replaceDatagrams } from './network/datagrams.js';
 import { replaceDns } from './network/dns.js';
 import { dropDates } from './network/http.js';
 import { adaptHttp2 } from './network/http2.js';
+import { separateAgents } from './network/pools.js';
 import { replaceSockets } from './network/sockets.js';
 import { real } from './real.js';
 import { Runner } from './runner.js';
 import { replaceBackgroundWork } from './runtime/background.js';
+import { replaceChannels } from './runtime/channels.js';
 import { clockOptions, replaceClocks } from './runtime/clock.js';
 import { restoreConsole } from './runtime/console.js';
-import { noteCommonGlobals } from './runtime/globals.js';
+import { prepareGlobals } from './runtime/globals.js';
+import { replaceLocks } from './runtime/locks.js';
+import { replacePerformance } from './runtime/performance.js';
 import { onUncaught } from './runtime/process.js';
 import { replaceTimers } from './runtime/timers.js';
 import { type LayerHost, Machine, Start, Step, findRunning } from './start.js';
@@ -50,10 +54,14 @@ async function replaceLibrary(): Promise<void> {
     replaceSockets(replaceDatagrams());
     replaceDns();
     dropDates();
+    separateAgents();
     adaptHttp2();
     followRequests();
     replaceBackgroundWork();
-    noteCommonGlobals();
+    replaceChannels();
+    replaceLocks();
+    replacePerformance();
+    prepareGlobals();
   } catch (error) {
     const message =
       `paxcheck's layer does not fit Node ${real.process.version}: ${(error as Error).message}. ` +

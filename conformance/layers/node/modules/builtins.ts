@@ -4,9 +4,12 @@ import { refusing } from '../failures.js';
 import { createFsModule } from '../files/module.js';
 import { directory, resolveName } from '../network/addresses.js';
 import { real } from '../real.js';
+import { readNanos } from '../runtime/clock.js';
 import { terminal } from '../runtime/console.js';
+import { ownLocks } from '../runtime/locks.js';
 import { ownProcess } from '../runtime/process.js';
-import { outside, perStart } from '../start.js';
+import { forAllStarts, watchObject } from '../runtime/shared.js';
+import { perStart } from '../start.js';
 
 type Members = Record<string, unknown>;
 
@@ -25,16 +28,30 @@ const REFUSED: Readonly<Record<string, readonly [names: RegExp, what: string]>> 
   inspector: [/^(open|Session)$/, 'the inspector'],
   trace_events: [/^createTracing$/, 'node:trace_events'],
   os: [/^setPriority$/, 'the priority of a process'],
+  util: [
+    /^(debounce|throttle)$/,
+    'the timers of `util.debounce` and `util.throttle`. Use `setTimeout` instead',
+  ],
   module: [
     /^(register|_load$|runMain$)/,
     'hooks for modules. TypeScript needs none: give `node.run` the source',
   ],
 };
 
+const realModules = new Map<string, Members>();
+
 function loadReal(name: string): Members {
-  const module = outside(() => real.process.getBuiltinModule(`node:${name}`)) as Members;
+  if (!realModules.has(name))
+    realModules.set(
+      name,
+      forAllStarts(() => real.process.getBuiltinModule(`node:${name}`) as Members),
+    );
+  const module = realModules.get(name)!;
   const [names, what] = REFUSED[name] ?? [];
-  if (names === undefined) return module;
+  if (names === undefined) {
+    watchObject(module);
+    return module;
+  }
   const copy = Object.create(Object.getPrototypeOf(module) as object | null) as Members;
   for (const [key, value] of Object.entries(module))
     copy[key] = typeof value === 'function' && names.test(key) ? refusing(what!) : value;
@@ -54,10 +71,21 @@ function createOs(): Members {
   ];
   return Object.assign(loadReal('os'), {
     hostname: () => directory().hostname,
+    uptime: () => Number(readNanos()) / 1e9,
+    loadavg: () => [0, 0, 0],
     networkInterfaces: () => ({
       lo: describe('127.0.0.1', true),
       eth0: describe(resolveName(directory().hostname), false),
     }),
+  });
+}
+
+function createWorkerThreads(): Members {
+  const data = new Map<unknown, unknown>();
+  return Object.assign(loadReal('worker_threads'), {
+    locks: ownLocks(),
+    getEnvironmentData: (key: unknown) => data.get(key),
+    setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
   });
 }
 
@@ -66,6 +94,7 @@ function create(name: string): unknown {
   if (name === 'fs/promises') return (builtinOf('fs') as Members).promises;
   if (name === 'process') return ownProcess();
   if (name === 'console') return terminal().console;
+  if (name === 'worker_threads') return createWorkerThreads();
   return name === 'os' ? createOs() : loadReal(name);
 }
 

@@ -1,16 +1,22 @@
 /**
  * All starts share one realm, so that `instanceof` works on what Node returns. Each has its own
- * `process`, `console`, HTTP agents, and the globals that it sets. Those are in place during its steps.
+ * `process`, `console` and HTTP agents, and its own view of the shared objects.
  */
 
-import type * as Http from 'node:http';
-import { compileFunction } from 'node:vm';
+import { createHook } from 'node:async_hooks';
+import diagnostics from 'node:diagnostics_channel';
+import dns from 'node:dns';
+import net from 'node:net';
+import stream from 'node:stream';
+import { inspect } from 'node:util';
+import { type Dispatcher, separateDispatcher } from '../network/pools.js';
 import { real } from '../real.js';
 import { perStart } from '../start.js';
 import { terminal } from './console.js';
 import { ownProcess } from './process.js';
+import { enterShared, leaveShared, watchObject, watchRegistrations } from './shared.js';
 
-type Constructor = new (options: unknown) => object;
+type Constructor = new (options: unknown) => Dispatcher;
 
 const DISPATCHER = Symbol.for('undici.globalDispatcher.2');
 const OLDER_DISPATCHER = Symbol.for('undici.globalDispatcher.1');
@@ -18,25 +24,24 @@ const OLDER_DISPATCHER = Symbol.for('undici.globalDispatcher.1');
 /** The long timeouts of `fetch` would share one timer among all nodes. */
 const NO_TIMEOUTS = { headersTimeout: 0, bodyTimeout: 0, connect: { timeout: 0 } };
 
-const commonKeys = new Set<PropertyKey>();
+/** Node's defaults that a program reads and sets through a pair of functions. */
+const DEFAULTS: readonly (readonly [read: () => unknown, write: (value: never) => void])[] = [
+  [dns.getDefaultResultOrder, dns.setDefaultResultOrder],
+  [net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily],
+  [net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout],
+  ...[false, true].map(
+    (isObjectMode) =>
+      [
+        () => stream.getDefaultHighWaterMark(isObjectMode),
+        (size: number) => stream.setDefaultHighWaterMark(isObjectMode, size),
+      ] as const,
+  ),
+];
 
-/** Node's own globals, and what each start finds under them. */
-let common: { keys: PropertyKey[]; values: unknown[]; read: () => unknown[] };
-
-/** Every step reads these globals, which V8 does far faster if the code names each. */
-function compileReader(keys: readonly PropertyKey[]): () => unknown[] {
-  const reads = keys.map(
-    (key, index) => `global[${typeof key === 'string' ? JSON.stringify(key) : `keys[${index}]`}]`,
-  );
-  const read = compileFunction(`return [${reads.join()}];`, ['global', 'keys']);
-  return read.bind(undefined, globalThis, keys) as () => unknown[];
-}
-
-const holding = (value: unknown): PropertyDescriptor => ({
-  value,
-  writable: true,
-  configurable: true,
-});
+/** Presents them as the properties of an object. */
+const defaults = {};
+for (const [index, [get, set]] of DEFAULTS.entries())
+  Object.defineProperty(defaults, index, { get, set });
 
 /** Node does not export the classes behind `fetch`. */
 const classOf = (key: symbol): Constructor =>
@@ -54,58 +59,59 @@ function loadWebClients(): void {
   Object.assign(crypto, { randomFillSync });
 }
 
-/** Call it once the layer has replaced all that it does. */
-export function noteCommonGlobals(): void {
-  loadWebClients();
-  classes = { Agent: classOf(DISPATCHER), OlderAgent: classOf(OLDER_DISPATCHER) };
-  const allKeys = Reflect.ownKeys(globalThis);
-  for (const key of allKeys) commonKeys.add(key);
-  const keys = allKeys.filter(
-    (key) => !['process', 'console', DISPATCHER, OLDER_DISPATCHER].includes(key),
-  );
-  const read = compileReader(keys);
-  common = { keys, values: read(), read };
+function watchListeners(): void {
+  const ignore = (): void => undefined;
+  // A channel changes its class while it has subscribers.
+  const channel = diagnostics.channel('paxcheck');
+  channel.subscribe(ignore);
+  const activeChannel = Object.getPrototypeOf(channel) as object;
+  watchRegistrations(activeChannel, 'subscribe', 'unsubscribe');
+  watchRegistrations(activeChannel, 'bindStore', 'unbindStore');
+  watchRegistrations(Object.getPrototypeOf(createHook({})) as object, 'enable', 'disable');
+  watchRegistrations(PerformanceObserver.prototype, 'observe', 'disconnect');
 }
 
-const http = (): typeof Http => real.process.getBuiltinModule('node:http');
+/** Call it once the layer has replaced all that it does. */
+export function prepareGlobals(): void {
+  loadWebClients();
+  classes = { Agent: classOf(DISPATCHER), OlderAgent: classOf(OLDER_DISPATCHER) };
+  watchListeners();
+}
 
 const own = perStart(() => {
+  const http = real.process.getBuiltinModule('node:http');
   const dispatcher = new classes.Agent(NO_TIMEOUTS);
-  return {
-    added: new Map<PropertyKey, PropertyDescriptor>(),
-    replaced: {
-      process: ownProcess(),
-      console: terminal().console,
-      [DISPATCHER]: dispatcher,
-      [OLDER_DISPATCHER]: new classes.OlderAgent(dispatcher),
-    },
-    agent: new (http().Agent)({ keepAlive: true, scheduling: 'lifo', timeout: 5000 }),
+  const replaced = {
+    process: ownProcess(),
+    console: terminal().console,
+    [DISPATCHER]: dispatcher,
+    [OLDER_DISPATCHER]: new classes.OlderAgent(dispatcher),
   };
+  watchObject(globalThis, Reflect.ownKeys(replaced));
+  for (const object of [Math, JSON, Date, Error, Buffer, performance, crypto, navigator])
+    watchObject(object);
+  for (const object of [sessionStorage, inspect.defaultOptions, defaults, http])
+    watchObject(object);
+  http.globalAgent = new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
+  return replaced;
 });
 
+const directDispatcher = perStart(() => new classes.Agent(NO_TIMEOUTS));
+
 export function enterGlobals(): void {
-  const { added, replaced, agent } = own();
-  for (const [key, descriptor] of added) Reflect.defineProperty(globalThis, key, descriptor);
+  const replaced = own();
+  enterShared();
   Object.assign(globalThis, replaced);
-  http().globalAgent = agent;
+  // The program may have set a dispatcher of its own.
+  separateDispatcher(replaced[DISPATCHER], directDispatcher);
   // `util.parseArgs` reads these.
   real.process.argv = ownProcess().argv;
 }
 
 /** The start's `process` stays, so that a stray callback cannot reach the real one. */
 export function leaveGlobals(): void {
-  const state = own();
-  state.added.clear();
-  for (const key of Reflect.ownKeys(globalThis).filter((each) => !commonKeys.has(each))) {
-    state.added.set(key, Object.getOwnPropertyDescriptor(globalThis, key)!);
-    if (!Reflect.deleteProperty(globalThis, key)) commonKeys.add(key);
-  }
-  common.read().forEach((value, index) => {
-    if (Object.is(value, common.values[index])) return;
-    state.added.set(common.keys[index]!, holding(value));
-    Reflect.defineProperty(globalThis, common.keys[index]!, holding(common.values[index]));
-  });
-  for (const key of Reflect.ownKeys(state.replaced))
-    Reflect.set(state.replaced, key, Reflect.get(globalThis, key));
-  state.agent = http().globalAgent;
+  const replaced = own();
+  leaveShared();
+  for (const key of Reflect.ownKeys(replaced))
+    Reflect.set(replaced, key, Reflect.get(globalThis, key));
 }

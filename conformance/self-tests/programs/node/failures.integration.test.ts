@@ -1,5 +1,6 @@
 // What blames a Node program, and what is a limit of the layer.
 
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
@@ -39,6 +40,12 @@ const SPARED: Record<string, string> = {
   'a module that it loads but does not use': 'import "node:child_process"; import "node:cluster";',
 };
 
+/** `fallback` is the code that runs if the addon does not load. */
+const withAddon = (fallback: string): Record<string, string> => ({
+  'a.node': '',
+  'a.cjs': `try { require('./a.node'); } catch (error) { ${fallback} }`,
+});
+
 const LIMITS: [string, Case, RegExp][] = [
   [
     'a subprocess, even if the program catches the error',
@@ -52,6 +59,19 @@ const LIMITS: [string, Case, RegExp][] = [
     { files: { 'a.node': '', 'a.cjs': 'require("./a.node");' }, main: 'import "./a.cjs";' },
     /the addon/,
   ],
+  [
+    'an addon whose package throws an error of its own',
+    { files: withAddon('throw new Error("No native build");'), main: 'import "./a.cjs";' },
+    /the addon a\.node.*fails with: Error: No native build\.\n.*a\.cjs:1/,
+  ],
+  [
+    'an addon whose error is thrown later',
+    { files: withAddon('setTimeout(() => { throw error; }, 5);'), main: 'import "./a.cjs";' },
+    /the addon a\.node/,
+  ],
+  ['an inherited socket', { main: 'net.createServer().listen({ fd: 3 });' }, /inherits/],
+  ['a bound socket', { main: 'new net.BoundSocket();' }, /BoundSocket/],
+  ['`util.throttle`', { main: '(await import("node:util")).throttle(print, 1, 5);' }, /throttle/],
   ['an unknown address', { main: 'net.connect(9);' }, /127\.0\.0\.1:9, for which `nodeOf`/],
   [
     'a flood',
@@ -95,6 +115,29 @@ describe.runIf(canRunNode)('a Node node', () => {
     await expect(new LoneNode(each).start()).rejects.toThrow(
       new RegExp(`a limit: .*${advice.source}`),
     );
+  });
+
+  test('goes on without an optional addon, and is blamed for its own errors', async () => {
+    const node = new LoneNode({
+      files: withAddon('console.log("fallback");'),
+      main: `
+        import './a.cjs';
+        if (fs.existsSync('state')) throw new Error('restart');
+        fs.writeFileSync('state', '');
+        setTimeout(() => { throw new Error('later'); }, 5);`,
+    });
+    expect(await node.start()).toEqual([expect.stringContaining('the addon a.node'), 'fallback']);
+    await node.restart();
+    expect(node.uncaught.take()).toEqual([
+      expect.stringMatching(/^Error: later/),
+      expect.stringMatching(/^Error: restart/),
+    ]);
+  });
+
+  test('reaches a limit at a named pipe', async () => {
+    const node = new LoneNode({ main: "fs.writeFileSync('pipe', 'x');" });
+    execFileSync('mkfifo', [join(node.project, 'pipe')]);
+    await expect(node.start()).rejects.toThrow(/a limit: .*the device or pipe/);
   });
 
   test.each([
@@ -197,6 +240,31 @@ describe.runIf(canRunNode)('a request to a Node node', () => {
     });
     await node.start();
     expect([await node.request('x'), node.sent]).toEqual([['own'], []]);
+  });
+
+  test.each([
+    ['fetch', '(path) => fetch(url + path).then((response) => response.text())'],
+    [
+      'node:http',
+      "(path) => once(http.get(url + path), 'response').then(([body]) => body.toArray())",
+    ],
+  ])("shares no connection of %s with the program's call to itself", async (_, call) => {
+    const node = new LoneNode({
+      main: `
+        const url = 'http://127.0.0.1:' + port;
+        export const call = ${call};
+        http.createServer((request, response) => {
+          if (request.url === '/request') setTimeout(call, 100, '/own');
+          response.end();
+        }).listen(port);`,
+      start: `
+        const { call } = await node.run('main.mjs', [8000]);
+        node.onRequest = () => call('/request');`,
+    });
+    await node.start();
+    for (const value of ['x', 'y']) await node.request(value, 500);
+    const paths = node.sent.flatMap(({ text }) => /GET (\S+)/.exec(text)?.[1] ?? []);
+    expect(paths).toEqual(['/own', '/own']);
   });
 
   test('waits for `start`, and for an earlier one', async () => {

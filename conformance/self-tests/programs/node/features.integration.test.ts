@@ -1,5 +1,7 @@
 // All starts share one process, so each case also runs after a crash, and in a later run.
 
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Case, LoneNode, canRunNode } from './lone-node.js';
 
@@ -169,6 +171,145 @@ const DEFINED: Record<string, Case> = {
       await attempt(() => promisify(gunzip)('no gzip'));
       print((await crypto.subtle.digest('SHA-256', Buffer.from('a'))).byteLength, await new Blob(['b']).text());`,
   },
+  'the results of `promisify`': {
+    main: `
+      import { generateKeyPair } from 'node:crypto';
+      import dns from 'node:dns';
+      import http2 from 'node:http2';
+      import { promisify } from 'node:util';
+      const names = async (call, ...args) => print(Object.keys(await promisify(call)(...args)).join());
+      await names(dns.lookup, 'localhost', { family: 4 });
+      await names(dns.lookupService, host, port);
+      await names(generateKeyPair, 'ed25519');
+      await names(fs.writev, fs.openSync('/dev/null', 'w'), [Buffer.from('x')]);
+      const server = http2.createServer().listen(port, host);
+      const session = await promisify(http2.connect)('http://' + host + ':' + port);
+      await sleep(20);
+      session.close();
+      server.close();`,
+  },
+  'the options of TCP sockets': {
+    main: `
+      const accept = (socket) => socket.end(String(socket.remotePort === localPort));
+      const spare = net.createServer().listen(0, host);
+      await once(spare, 'listening');
+      const localPort = spare.address().port;
+      const servers = [1, 2].map(() => net.createServer(accept).listen({ port, host, reusePort: true }));
+      await Promise.all(servers.map((server) => once(server, 'listening')));
+      await attempt(() => once(net.connect({ port, host, localPort }), 'connect'));
+      await once(spare.close(), 'close');
+      servers[0].close();
+      const client = net.connect({ port, host, localPort });
+      await once(client, 'connect');
+      print(client.localPort === localPort, String(await client.toArray()));
+      const lookup = (name, options, callback) => callback(null, [{ address: host, family: 4 }]);
+      print(String(await net.connect({ port, host: 'peer.test', lookup }).toArray()));
+      servers[1].close();
+      await once(net.createServer().listen({ path: 'all.sock', writableAll: true }).close(), 'close');`,
+  },
+  'two addresses at one port': {
+    main: `
+      const hosts = [host, '127.0.0.2'];
+      const servers = hosts.map((own) => net.createServer((socket) => socket.end(own)).listen(port, own));
+      await Promise.all(servers.map((server) => once(server, 'listening')));
+      for (const each of hosts) print(String(await net.connect(port, each).toArray()));
+      await attempt(() => once(net.createServer().listen(port, host), 'listening'));
+      for (const server of servers) server.close();`,
+  },
+  'the options of UDP sockets': {
+    main: `
+      const lookup = (name, family, callback) => { print(name, family); callback(null, host, 4); };
+      const sockets = [1, 2].map(() => dgram.createSocket({ type: 'udp4', reusePort: true, lookup, recvBufferSize: 9000 }));
+      for (const socket of sockets) await new Promise((resolve) => socket.bind(port, 'own.test', resolve));
+      print(sockets[0].address().address, sockets[0].getRecvBufferSize() >= 9000);
+      for (const socket of sockets) socket.close();
+      await once(dgram.createSocket({ type: 'udp4', signal: AbortSignal.abort() }), 'close');`,
+  },
+  'the options of timers': {
+    main: `
+      import { setImmediate as turn } from 'node:timers/promises';
+      await attempt(() => turn(0, { signal: AbortSignal.abort() }));
+      { using immediate = setImmediate(print, 'disposed'); print(immediate.unref().hasRef()); }`,
+  },
+  'Web Locks, one of which is never released': {
+    main: `
+      import { locks } from 'node:worker_threads';
+      const hold = (name, options, ms) =>
+        navigator.locks.request('log', options, async (lock) => { print(name, lock?.mode); await sleep(ms); })
+          .catch((error) => print(name, error.name));
+      const all = [hold('first', { mode: 'shared' }, 20), hold('second', { mode: 'shared' }, 20)];
+      print('requested');
+      const controller = new AbortController();
+      all.push(hold('aborted', { signal: controller.signal }), hold('writer', {}, 5), hold('late', { mode: 'shared' }));
+      all.push(hold('impatient', { ifAvailable: true }));
+      controller.abort();
+      await Promise.all(all);
+      await Promise.all([hold('robbed', {}, 20), hold('thief', { steal: true })]);
+      await attempt(() => locks.request('log', { steal: true, ifAvailable: true }, print));
+      await attempt(() => locks.request('log', async () => null.x));
+      await new Promise((resolve) => locks.request('log', () => { resolve(); return new Promise(() => {}); }));
+      print((await navigator.locks.query()).held.map(({ name }) => name).join());`,
+  },
+  'message channels, which stay open': {
+    main: `
+      const [one, other] = [1, 2].map(() => new BroadcastChannel('votes'));
+      const { port1, port2 } = new MessageChannel();
+      other.onmessage = ({ data }) => { print(other.name, data); port1.postMessage(20); };
+      for (const end of [port1, port2]) end.on('message', (count) => count ? end.postMessage(count - 1) : print('done')).unref();
+      one.unref().postMessage('vote');
+      other.unref();
+      await sleep(200);
+      print('end');`,
+  },
+  "settings of Node's own objects and modules": {
+    main: `
+      import dns from 'node:dns';
+      import events from 'node:events';
+      import stream from 'node:stream';
+      import { inspect } from 'node:util';
+      import threads from 'node:worker_threads';
+      const show = () => print([
+        sessionStorage.getItem('vote'), Math.random.name === 'mine', Math.mine, http.get.name, dns.getDefaultResultOrder(),
+        events.defaultMaxListeners, stream.getDefaultHighWaterMark(true), inspect.defaultOptions.depth,
+        threads.getEnvironmentData('vote'), http.globalAgent.maxSockets, net.getDefaultAutoSelectFamily(),
+      ].join());
+      show();
+      sessionStorage.setItem('vote', 1);
+      Math.random = Math.mine = http.get = function mine() {};
+      dns.setDefaultResultOrder('ipv4first');
+      events.defaultMaxListeners = inspect.defaultOptions.depth = http.globalAgent.maxSockets = 3;
+      stream.setDefaultHighWaterMark(true, 3);
+      threads.setEnvironmentData('vote', 1);
+      net.setDefaultAutoSelectFamily(false);
+      await sleep(5);
+      show();`,
+  },
+  'subscribers, observers and marks': {
+    main: `
+      import { createHook } from 'node:async_hooks';
+      import diagnostics from 'node:diagnostics_channel';
+      const [channel, dropped] = [diagnostics.channel('votes'), () => print('dropped')];
+      print(channel.hasSubscribers, performance.getEntriesByType('mark').length, globalThis.isHooked);
+      channel.subscribe((vote) => print(vote));
+      channel.subscribe(dropped);
+      createHook({ init() { globalThis.isHooked = true; } }).enable();
+      new PerformanceObserver((list) => print(list.getEntries().map(({ name }) => name).join())).observe({ type: 'measure' });
+      await attempt(() => performance.measure('early', 'begin'));
+      performance.mark('begin');
+      await sleep(20);
+      channel.unsubscribe(dropped);
+      await sleep(20);
+      channel.publish('vote');
+      print(performance.measure('round', 'begin').duration > 30, globalThis.isHooked);
+      await sleep(20);`,
+  },
+  'a module that patches another as it loads': {
+    main: `
+      import domain from 'node:domain';
+      import { EventEmitter } from 'node:events';
+      await sleep(5);
+      domain.create().run(() => print(Boolean(new EventEmitter().domain)));`,
+  },
   'the context of a callback': {
     main: `
       import { AsyncLocalStorage } from 'node:async_hooks';
@@ -246,6 +387,55 @@ const WITH_FILES: Record<string, Case> = {
       const folder = fs.opendirSync('data');
       print(folder.readSync().name, await folder.read(), await folder.close());`,
   },
+  'the options of `cp`': {
+    files: { 'defaults/state': 'new', 'defaults/sub/peers': 'peers', 'defaults/skip/x': '' },
+    main: `
+      import { promisify } from 'node:util';
+      const show = (folder) => print(fs.readdirSync(folder, { recursive: true }).sort().join(), fs.readFileSync(folder + '/state', 'utf8'));
+      for (const [index, cp] of [fs.cpSync, fs.promises.cp, promisify(fs.cp)].entries()) {
+        const data = 'data' + index;
+        const keeps = (from, to) => !from.endsWith('skip') && to.startsWith(data);
+        fs.mkdirSync(data);
+        fs.writeFileSync(data + '/state', 'kept');
+        fs.utimesSync(data + '/state', 1000, 1000);
+        await cp('defaults', data, { recursive: true, force: false, filter: index ? async (...pair) => keeps(...pair) : keeps });
+        show(data);
+        await cp(data + '/state', data + '/a/old', { preserveTimestamps: true });
+        print(fs.statSync(data + '/a/old').mtimeMs);
+        await cp('defaults', data, { recursive: true });
+        show(data);
+        for (const args of [
+          ['defaults/state', data + '/state', { force: false, errorOnExist: true }], ['defaults', 'other'],
+          ['defaults', data + '/state', { recursive: true }], ['defaults/state', data], ['missing', data],
+          [data, data + '/inner', { recursive: true }], ['defaults/state', 'x', { filter: async () => true }],
+        ]) await attempt(() => cp(...args));
+      }`,
+  },
+  'the options of other calls': {
+    main: `
+      const { X_OK } = fs.constants;
+      const signal = AbortSignal.abort();
+      const rights = (path) => (fs.statSync(path).mode & 0o777).toString(8);
+      fs.mkdirSync('data', { mode: 0o700 });
+      await using file = await fs.promises.open('data/x', 'w');
+      await file.writeFile('one');
+      await file.chmod(0o600);
+      await file.utimes(1000, 2000);
+      fs.copyFileSync('data/x', 'y');
+      print(rights('data'), rights('data/x'), rights('y'), fs.statSync('data/x').mtimeMs);
+      const buffer = Buffer.alloc(4, '.');
+      print(String(fs.readFileSync('y', { buffer })), String(buffer), typeof fs.statfsSync('.', { bigint: true }).bsize);
+      print(fs.readdirSync('data', 'buffer'), fs.readdirSync('data', { encoding: 'hex', withFileTypes: true })[0].name);
+      print([fs.realpathSync('y', 'buffer'), fs.mkdtempSync('t-', 'buffer')].map(Buffer.isBuffer).join());
+      const own = { ...fs, open(...args) { print('own open'); fs.open(...args); } };
+      for (const work of [
+        () => fs.promises.writeFile('y', 'two', { signal }), () => fs.promises.writeFile('y', ['two'], { signal }),
+        () => fs.promises.readFile('y', { signal }), () => fs.promises.stat('y', { signal }),
+        () => fs.readFileSync('y', { buffer: Buffer.alloc(1) }), () => fs.accessSync('y', X_OK),
+        () => fs.rmSync('data'), () => fs.rmdirSync('data', { recursive: true }),
+        async () => print(String(await fs.createReadStream('y', { fs: own }).toArray())),
+      ]) await attempt(work);`,
+  },
   'wrong arguments': {
     main: `
       for (const work of [
@@ -275,6 +465,24 @@ const REPEATED: Record<string, Case> = {
     main: `
       import { randomBytes, randomInt } from 'node:crypto';
       print(Math.random(), crypto.randomUUID(), randomBytes(4).toString('hex'), randomInt(1e9));`,
+  },
+  'a UUID of version 7': { main: "print((await import('node:crypto')).randomUUIDv7());" },
+  'other sources of random bytes': {
+    main: `
+      import { getRandomValues, randomFillSync } from 'node:crypto';
+      const bytes = Buffer.alloc(8);
+      fs.readSync(fs.openSync('/dev/urandom'), bytes);
+      print(bytes.toString('hex'), getRandomValues(new Uint32Array(2)).join(), randomFillSync(new Uint32Array(2), 1, 1).join());`,
+  },
+  'Temporal.Now': {
+    main: "for (const name of Object.getOwnPropertyNames(Temporal.Now)) print(String(Temporal.Now[name]('+01:00')));",
+  },
+  'other clocks': {
+    main: `
+      import os from 'node:os';
+      const format = new Intl.DateTimeFormat('en', { second: 'numeric', fractionalSecondDigits: 3 });
+      print(format.format(), JSON.stringify([format.formatToParts(), performance.mark('now'), os.uptime()]));
+      print(JSON.stringify([process.cpuUsage(), performance.eventLoopUtilization()]));`,
   },
   clocks: {
     main: 'await sleep(5); print(Date.now(), Date(), performance.now(), process.hrtime.bigint(), process.pid);',
@@ -336,6 +544,41 @@ describe.runIf(canRunNode)('features of Node', () => {
     expect(first.map(({ type }) => type)).toEqual(expect.arrayContaining(kinds));
   });
 
+  test('a device is no file, so a write to it stores nothing', async () => {
+    const node = new LoneNode({
+      main: `
+        for (const path of ['/dev/null', '/dev/zero', '/dev/fd/1', 'quiet.log', 'loud.log']) {
+          fs.appendFileSync(path, path + '\\n');
+          await fs.promises.writeFile(path, '');
+        }
+        const bytes = Buffer.from('xx');
+        print(fs.readFileSync('/dev/null').length, fs.readSync(fs.openSync('/dev/zero'), bytes), bytes);
+        print(fs.fstatSync(fs.openSync('/dev/null', 'w')).isCharacterDevice());`,
+    });
+    symlinkSync('/dev/null', join(node.project, 'quiet.log'));
+    symlinkSync('/dev/stdout', join(node.project, 'loud.log'));
+    expect(await node.start()).toEqual(['/dev/fd/1', 'loud.log', '0 2 <Buffer 00 00>', 'true']);
+    expect(await node.lastAnswer()).not.toHaveProperty('files');
+  });
+
+  test('a lookup obeys `family` and `ttl`', async () => {
+    const node = new LoneNode({
+      main: `
+        import dns from 'node:dns/promises';
+        for (const name of ['localhost', 'peer']) print((await dns.lookup(name, 6)).family);
+        print(Object.keys((await dns.resolve4('peer', { ttl: true }))[0]).join());`,
+    });
+    expect(await node.start()).toEqual(['6', '6', 'address,ttl']);
+  });
+
+  test('a timer with `ref: false` does not keep a failed program alive', async () => {
+    const node = new LoneNode({
+      main: 'process.exitCode = 2; sleep(60_000, 0, { ref: false });',
+    });
+    await node.start();
+    expect(node.uncaught.take()).toEqual([expect.stringContaining('status 2')]);
+  });
+
   test('an idle HTTP server sets no timer', async () => {
     const node = new LoneNode({ main: 'http.createServer().listen(port);' });
     await node.start();
@@ -350,7 +593,10 @@ describe.runIf(canRunNode)('features of Node', () => {
           await once(socket.bind(port), 'listening');
           if (name === 'member') socket.addMembership('230.0.0.1');
         }
-        dgram.createSocket('udp4').send('x', port, '230.0.0.1');`,
+        dgram.createSocket('udp4').send('x', port, '230.0.0.1');
+        const quiet = dgram.createSocket('udp4');
+        quiet.setMulticastLoopback(false);
+        quiet.send('x', port, '230.0.0.1');`,
     });
     expect(await node.start()).toEqual(['member']);
   });
@@ -390,6 +636,8 @@ describe.runIf(canRunNode)('features of Node', () => {
         import vm from 'node:vm';
         http.createServer(() => large).listen(port);
         fetch('http://localhost:' + port).catch(() => large);
+        new BroadcastChannel('kept').onmessage = new MessageChannel().port1.onmessage = () => large;
+        navigator.locks.request('kept', () => new Promise(() => large));
         export function measure() {
           v8.setFlagsFromString('--expose-gc');
           vm.runInNewContext('gc')();
