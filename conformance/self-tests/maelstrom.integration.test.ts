@@ -46,7 +46,10 @@ function isRunning(processId: number): boolean {
 
 describe('paxcheck drive --maelstrom', () => {
   test('passes the correct example, its trace events and its saved history', async () => {
-    const { status, stdout } = await drive('--time-limit 6 --json', [...EXAMPLE, '--trace']);
+    const { status, stdout } = await drive(
+      '--time-limit 8 --faults isolate,loss --rate 40 --json',
+      [...EXAMPLE, '--trace'],
+    );
     const result = JSON.parse(stdout);
     expect([status, result.verdict]).toEqual([0, 'conforms']);
     expect(result.counts.succeeded).toBeGreaterThan(0);

@@ -77,14 +77,43 @@ describe('the verdict on Maelstrom nodes', () => {
       await expect(driveNode(storeIn('rerun'))).rejects.toThrow('must start empty');
     });
 
-    it('tests only the first cluster size', async () => {
+    it('cannot pass, because only the first cluster size is tested', async () => {
       const options = { nodeCount: undefined, timeLimit: 20, rate: 50 };
       const result = await driveNode(storeIn('sizes'), options);
-      expect(result.verdict).toBe('conforms');
+      expect(result.verdict).toBe('inconclusive');
       expect(result.rounds.map(({ nodes }) => nodes.length)).toEqual([3]);
-      expect(result.caveats.join()).toContain('keep their data between clusters');
+      expect(result.gaps).toEqual([expect.stringMatching(/keep their data.*--node-count/)]);
     }, 60_000);
   });
+
+  it('is inconclusive if most requests were held back, and passes with the advised rate', async () => {
+    const slowNode = `setTimeout(reply, 300, apply(body))`;
+    const options = { concurrency: 4, rate: 40, timeLimit: 2 };
+    const { verdict, gaps } = await driveNode(slowNode, options);
+    expect([verdict, gaps]).toEqual([
+      'inconclusive',
+      [expect.stringContaining('of the 80 planned')],
+    ]);
+    const [, rate, timeLimit] = /--rate ([\d.]+) --time-limit (\d+)/.exec(gaps[0]!)!.map(Number);
+    expect(rate! * timeLimit!).toBeGreaterThanOrEqual(80);
+    expect((await driveNode(slowNode, { ...options, rate, timeLimit })).verdict).toBe('conforms');
+  });
+
+  it(
+    'is inconclusive if time ends before a fault, and passes with the advised limit',
+    { tags: 'needs-signals' },
+    async () => {
+      const options = { faults: 'pause', rate: 50 };
+      const { verdict, gaps } = await driveNode('reply(apply(body))', { ...options, timeLimit: 1 });
+      expect(verdict).toBe('inconclusive');
+      const [, seconds] = /these faults: pause. Raise --time-limit to (\d+)/.exec(gaps.join())!;
+      const advised = await driveNode('reply(apply(body))', {
+        ...options,
+        timeLimit: Number(seconds),
+      });
+      expect(advised.gaps).toEqual([]);
+    },
+  );
 
   it('is inconclusive if reads return strings', async () => {
     const result = await driveNode(

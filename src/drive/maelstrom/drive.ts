@@ -50,6 +50,7 @@ async function performRounds(run: Run): Promise<void> {
     if (ending !== 'never-served') servingSize = nodeCount;
     while (NEEDS_NEW_CLUSTER.has(ending) && servingSize !== undefined && hasTime())
       ending = await new Round(run, servingSize).perform(plan, endMs);
+    run.missedFaults = plan.remainingKinds;
     if (run.isUnsafe) return;
     if (ending !== 'stored-data') continue;
     if (run.rounds.length === 0) throw storedDataError();

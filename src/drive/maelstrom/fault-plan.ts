@@ -28,6 +28,10 @@ const REQUIRED_KINDS: Readonly<Record<'small' | 'large', readonly MaelstromFault
   large: ['split', 'split', 'mute', 'pause', 'cut-links', 'delay', 'stale-messages', 'duplicate'],
 };
 
+/** Returns a time limit, in seconds, within which slow nodes can meet each of these faults. */
+export const secondsForFaults = (kinds: readonly MaelstromFaultKind[]): number =>
+  Math.ceil(kinds.reduce((sum, kind) => sum + NEEDED_MS[kind], 0) / 1000);
+
 const MIN_FAULT_MS = 2000;
 /** Streams below this one are free for other uses of the seed. */
 const FIRST_PLAN_STREAM = 2 ** 32;
@@ -62,6 +66,11 @@ export class FaultPlan {
       .shuffled(required)
       .sort((a, b) => Number(a === 'leader-churn') - Number(b === 'leader-churn'));
     this.furtherKinds = this.random.shuffled(kinds.filter((kind) => !required.includes(kind)));
+  }
+
+  /** The required faults that have not begun. */
+  get remainingKinds(): readonly MaelstromFaultKind[] {
+    return this.requiredKinds;
   }
 
   /** Makes up for the required faults for which an earlier cluster had no time. */

@@ -2,6 +2,7 @@
 
 import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { Run } from './run.js';
+import { listShortfalls } from './shortfalls.js';
 import type { MaelstromResult, MaelstromViolation } from './types.js';
 
 const UNDELIVERED_MESSAGES = [
@@ -15,7 +16,13 @@ export function composeResult(run: Run): MaelstromResult {
   const noEvidence = describeNoEvidence(run);
   const gaps = run.isUnsafe
     ? []
-    : [noEvidence ?? [], findGaps(run), traces?.invalid ?? [], traces?.unresolved ?? []].flat();
+    : [
+        noEvidence ?? listShortfalls(run),
+        findGaps(run),
+        traces?.invalid ?? [],
+        traces?.unchecked ?? [],
+        traces?.unresolved ?? [],
+      ].flat();
   return {
     subject: 'maelstrom',
     command: run.command,
@@ -95,11 +102,6 @@ function findCaveats(run: Run): string[] {
       'If the nodes keep state on disk, they still had the state of a cluster of another size. ' +
         `In that case, delete their files and confirm the violation with --node-count ${nodeCount}.`,
     );
-  if (run.isCutShortByStoredData)
-    caveats.push(
-      'The nodes keep their data between clusters, so the run ended before the cluster size ' +
-        'changed. To test another size, delete their files and set --node-count.',
-    );
   if (nodeFailure !== undefined) caveats.push(`The run also ended with a failure: ${nodeFailure}`);
   if (run.messageLog.isTruncated)
     caveats.push('The message log reached its size limit and is cut.');
@@ -117,12 +119,6 @@ function findCaveats(run: Run): string[] {
       caveats.push(`No operation succeeded in round ${round}, with ${nodes.length} nodes.`);
   if (settings.lacksPause)
     caveats.push('paxcheck cannot suspend a process on Windows, so pause is untested.');
-  const injectedKinds = new Set(rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
-  const missingKinds = settings.faultKinds.filter((kind) => !injectedKinds.has(kind));
-  if (missingKinds.length > 0)
-    caveats.push(
-      `The run ended before these faults: ${missingKinds.join(', ')}. Raise --time-limit.`,
-    );
   return caveats;
 }
 

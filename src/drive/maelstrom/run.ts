@@ -11,6 +11,7 @@ import { type MaelstromSettings, resolveOptions } from './options.js';
 import { newCounts } from './replies.js';
 import type { StderrTraceSummary } from './stderr-trace.js';
 import type {
+  MaelstromFaultKind,
   MaelstromOperation,
   MaelstromOptions,
   MaelstromResult,
@@ -37,6 +38,8 @@ export class Run {
   nodeFailure: string | undefined;
   /** True if the nodes kept their data between rounds, so that only one cluster size was tested. */
   isCutShortByStoredData = false;
+  /** The planned faults for which no round has had time. */
+  missedFaults: readonly MaelstromFaultKind[] = [];
   private readonly originMs = performance.now();
   private keyCount = 0;
   private valueCount = 0;

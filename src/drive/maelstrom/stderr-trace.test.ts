@@ -45,6 +45,15 @@ function collect(
 }
 
 describe('trace events on stderr', () => {
+  it('cannot pass if some were dropped at the limit on their size', async () => {
+    const events = twoBallots({ 'x-key': 1 }, { 'x-key': 2 });
+    const padded = events.map((event) => ({ ...event, 'x-text': 'a'.repeat(3_000_000) }));
+    expect(await collect(HEADER, events).check()).not.toHaveProperty('unchecked');
+    expect((await collect(HEADER, padded).check())?.unchecked).toContain(
+      'Only the first 32 million',
+    );
+  });
+
   it.each(['170000000000', '170000000000000000'])(
     'tells apart the ballots that start with %s',
     async (digits) => {

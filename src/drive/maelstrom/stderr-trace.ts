@@ -40,6 +40,8 @@ export interface StderrTraceSummary {
   readonly notes: readonly string[];
   /** Describes the first invalid header or event that is no ordinary logging. It prevents a pass. */
   readonly invalid?: string;
+  /** Describes the first limit that kept events from being checked. It prevents a pass. */
+  readonly unchecked?: string;
   /** Describes the first finding that only missing events could explain. It prevents a pass. */
   readonly unresolved?: string;
   /** The first of the most serious violations. */
@@ -48,8 +50,6 @@ export interface StderrTraceSummary {
 
 /** Bounds the memory and the checking time that one round's events take. */
 const MAX_TRACE_CHARACTERS = 32_000_000;
-/** No further trace of a round is started after this time. */
-const MAX_CHECK_MS = 20_000;
 const MAX_NOTES = 5;
 
 const EMPTY_SUMMARY: StderrTraceSummary = {
@@ -63,9 +63,6 @@ const NOTES = {
   sizeLimit:
     `Only the first ${MAX_TRACE_CHARACTERS / 1e6} million characters of trace events in a round ` +
     'were checked. Lower --rate or --time-limit to check all events.',
-  timeLimit:
-    `Some keys' trace events were not checked within ${MAX_CHECK_MS / 1000} seconds. ` +
-    'Lower --rate or --time-limit to check all events.',
   assumedHeader:
     'The nodes wrote no trace header, so paxcheck assumed majority quorums and that any event ' +
     'may be missing. Write a header to check more rules.',
@@ -114,7 +111,8 @@ export class StderrTraces {
 
     let summary = earlier ?? EMPTY_SUMMARY;
     summary = { ...summary, events: summary.events + events.length };
-    if (this.characterCount > MAX_TRACE_CHARACTERS) summary = withNote(summary, NOTES.sizeLimit);
+    if (this.characterCount > MAX_TRACE_CHARACTERS)
+      summary = withUnchecked(summary, NOTES.sizeLimit);
     const damage = nodes.find((node) => node.damage !== undefined)?.damage;
     if (damage !== undefined) summary = withNote(summary, describeError(damage));
 
@@ -126,9 +124,7 @@ export class StderrTraces {
     }
     const header = declaredHeader ?? assumeHeader(this.nodeIds, events);
     const options = { limits: this.limits, explorations: createImpactBudget(this.limits) };
-    const deadlineMs = performance.now() + MAX_CHECK_MS;
     for (const [key, eventsOfKey] of groupByKey(events)) {
-      if (performance.now() > deadlineMs) return withNote(summary, NOTES.timeLimit);
       try {
         const { result, invalidLines } = await checkEvents(eventsOfKey, header, options);
         const isTracing = declaredHeader !== undefined || result.tested;
@@ -145,8 +141,8 @@ export class StderrTraces {
       } catch (error) {
         if (!(error instanceof TraceError || error instanceof LimitError)) throw error;
         summary = withNote(withVerdict(summary, 'inconclusive'), describeError(error));
-        if (error instanceof TraceError && declaredHeader !== undefined)
-          summary = withInvalid(summary, error);
+        if (error instanceof LimitError) summary = withUnchecked(summary, describeError(error));
+        else if (declaredHeader !== undefined) summary = withInvalid(summary, error);
       }
       if (summary.violation?.verdict === 'unsafe') break;
     }
@@ -290,6 +286,11 @@ const withNote = (summary: StderrTraceSummary, note: string): StderrTraceSummary
 const withInvalid = (summary: StderrTraceSummary, error: TraceError): StderrTraceSummary => ({
   ...withNote(summary, describeError(error)),
   invalid: summary.invalid ?? describeError(error),
+});
+
+const withUnchecked = (summary: StderrTraceSummary, note: string): StderrTraceSummary => ({
+  ...withNote(summary, note),
+  unchecked: summary.unchecked ?? note,
 });
 
 function describeError(error: TraceError | LimitError): string {

@@ -177,7 +177,7 @@ export interface MaelstromResult {
   readonly tested: boolean;
   /** Why the verdict is `inconclusive`, as sentences that say what to do next. */
   readonly gaps: readonly string[];
-  /** What a reader must know about any verdict, such as a fault kind that did not fit the time. */
+  /** What a reader must know about any verdict, such as a type of request that never succeeded. */
   readonly caveats: readonly string[];
   readonly durationMs: number;
   readonly faultKinds: readonly MaelstromFaultKind[];
