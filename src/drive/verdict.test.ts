@@ -18,8 +18,8 @@ describe('the verdict table of drive', () => {
     ['deviates', { impacts: ['harmless'] }],
     ['deviates', { impacts: ['harmless'], hasTooFewRuns: true }],
     ['inconclusive', { hasTooFewRuns: true }],
-    ['inconclusive', { impacts: ['harmless'], isOutOfTime: true }],
-    ['unsafe', { impacts: ['counterexample'], isOutOfTime: true }],
+    ['inconclusive', { impacts: ['harmless'], gaps: ['time ran out'] }],
+    ['unsafe', { impacts: ['counterexample'], gaps: ['time ran out'] }],
     ['conforms', {}],
   ])('gives %s for %j', (verdict, evidence) => {
     expect(decideVerdict({ ...CLEAN, ...evidence })).toBe(verdict);

@@ -15,8 +15,6 @@ export interface SuiteEvidence {
   readonly gaps: readonly string[];
   /** False if the implementation never took part in the protocol. */
   readonly tested: boolean;
-  /** True if the time limit ended the search before the runs that a pass needs. */
-  readonly isOutOfTime?: boolean;
   /** True if the runs reached too little for a pass. Unlike a gap, more runs make up for it. */
   readonly hasTooFewRuns?: boolean;
 }
@@ -38,11 +36,6 @@ const VERDICT_TABLE = [
   { name: 'untested', verdict: 'inconclusive', applies: ({ tested }) => !tested },
   { name: 'unknown-impact', verdict: 'inconclusive', applies: hasImpact('unknown') },
   { name: 'gap', verdict: 'inconclusive', applies: ({ gaps }) => gaps.length > 0 },
-  {
-    name: 'out-of-time',
-    verdict: 'inconclusive',
-    applies: ({ isOutOfTime = false }) => isOutOfTime,
-  },
   // `--inputs` model-checks no cluster, so it has no counterexample.
   { name: 'single-sequence', verdict: 'deviates', applies: hasImpact('not-searched') },
   { name: 'harmless', verdict: 'deviates', applies: hasImpact('harmless') },

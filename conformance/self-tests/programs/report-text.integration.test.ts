@@ -41,7 +41,7 @@ describe.runIf(canRunPrograms)("a program's lines and messages", () => {
     folder = temporaryFolder();
     writeFileSync(join(folder, FILE), PROGRAM);
     writeFileSync(join(folder, 'adapter.py'), ADAPTER);
-    drive('--save', 'failure.json');
+    drive('--random-runs', '20', '--save', 'failure.json');
   });
 
   test('are text in the terminal, which names the disagreement once', () => {

@@ -109,3 +109,30 @@ test('the command that continues an unfinished test keeps --strict', () => {
   expect(words).toContain('--strict');
   expect(runPaxcheck(words, { cwd, env: LIES }).status).toBe(1);
 });
+
+test('nodes that start too slowly at one size have not refused it, and --nodes leaves it out', () => {
+  const host = new URL(
+    '../../../conformance/starters/cluster/javascript/paxos-cluster/',
+    import.meta.url,
+  );
+  writeFileSync(
+    join(cwd, 'slow-start.mjs'),
+    `import { serve } from '${host.href}host.mjs';
+    import { PaxosNode } from '${host.href}node.mjs';
+    serve({ name: 'node' }, (host) => {
+      if (host.nodes.length === 4) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      return new PaxosNode(host);
+    });`,
+  );
+  const test =
+    'drive --role cluster --random-runs 2 --max-schedules 2 --timeout 4 --start-timeout 4';
+  const driveWith = (...options: string[]) =>
+    runPaxcheck([...test.split(' '), ...options, '--', process.execPath, 'slow-start.mjs'], {
+      cwd,
+    });
+  expect(driveWith()).toMatchObject({
+    status: 4,
+    stderr: expect.stringMatching(/ADAPTER_TIMEOUT.*use --nodes 3/s),
+  });
+  expect(driveWith('--nodes', '3').status).toBe(0);
+});

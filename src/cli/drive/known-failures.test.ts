@@ -122,13 +122,12 @@ describe('a known unsafe failure of a cluster', () => {
   test.each(
     sampleOf(1, [
       ['a gap', LOST, 2],
-      ['a lack of time', { ...LATE, requiredRuns: 600 }, 2],
+      ['a lack of time', LATE, 2],
       ['nothing', {}, 0],
       ['no need for evidence of its own', { reached: { evidenceRuns: 0 } }, 0],
     ]),
-  )('in a second suite keeps %s', async (_, facts: Facts & { requiredRuns?: number }, code) => {
-    const { requiredRuns } = facts;
-    const extra = { ...(await reportWith(facts)), ...(requiredRuns && { requiredRuns }) };
+  )('in a second suite keeps %s', async (_, facts: Facts, code) => {
+    const extra = await reportWith(facts);
     expect(exitCodeFor(withFindingsOf(extra, await reportWith({}), true))).toBe(code);
   });
 

@@ -66,16 +66,32 @@ describe('merging the shards of a cluster search', () => {
   });
 
   it('judges the evidence of all shards together', () => {
-    const thin = { verdict: 'inconclusive', tooLittleEvidence: true, cutShort: true };
-    const verdictWith = (simulatedRuns: number, findings: object[] = []) => {
-      const reached = { ...NO_COVERAGE, evidenceRuns: 6, simulatedEvidenceRuns: 6, simulatedRuns };
+    const thin = { verdict: 'inconclusive', tooLittleEvidence: true };
+    const verdictWith = (simulatedEvidenceRuns: number, findings: object[] = []) => {
+      const reached = {
+        ...NO_COVERAGE,
+        evidenceRuns: 6,
+        simulatedEvidenceRuns,
+        simulatedRuns: 300,
+      };
       return merge(job('1/2', { ...thin, reached }), job('2/2', { ...thin, reached, findings }))
         .verdict;
     };
-    expect(verdictWith(300)).toBe('conforms');
-    expect(verdictWith(299)).toBe('inconclusive');
-    expect(verdictWith(300, [{ rule: 'stuck' }])).toBe('deviates');
-    expect(merge(job('1/1', thin)).verdict).toBe('inconclusive');
+    expect(verdictWith(5)).toBe('conforms');
+    expect(verdictWith(4)).toBe('inconclusive');
+    expect(verdictWith(5, [{ rule: 'stuck' }])).toBe('deviates');
+  });
+
+  it('does not let other shards make up for one that ran out of time', () => {
+    const reached = {
+      ...NO_COVERAGE,
+      evidenceRuns: 900,
+      simulatedEvidenceRuns: 900,
+      simulatedRuns: 900,
+    };
+    const merged = merge(job('1/2', { reached }), job('2/2', { reached, cutShort: true }));
+    expect(merged.verdict).toBe('inconclusive');
+    expect(merged.incomplete).toEqual([expect.stringContaining('omit --max-seconds')]);
   });
 
   it('needs each required kind of event in some shard', () => {
@@ -139,7 +155,7 @@ describe('merging the shards of a cluster search', () => {
     expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([2, 1]);
   });
 
-  it('does not pass a deviation if time ran out below the minimum of runs', () => {
+  it('does not pass a deviation if time ran out', () => {
     expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('inconclusive');
   });
 

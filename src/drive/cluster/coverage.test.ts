@@ -90,16 +90,15 @@ test('merging adds the counts in either order, and keeps unreported ones unknown
 });
 
 test.each([
-  [0, 0, 0, false, false],
-  [1, 0, 19, false, true],
-  [500, 0, 20, false, false],
-  [500, 5, 5, true, false],
-  [500, 9, 5000, false, false],
-  [500, 10, 5000, true, true],
+  [0, 0, 0, false],
+  [1, 0, 19, true],
+  [500, 0, 20, false],
+  [500, 9, 5000, false],
+  [500, 10, 5000, true],
 ])(
-  'evidence from %i runs, %i of %i simulated, cut short %s: enough is %s',
-  (evidenceRuns, simulatedEvidenceRuns, simulatedRuns, isCutShort, isEnough) => {
+  'evidence from %i runs, %i of %i simulated: enough is %s',
+  (evidenceRuns, simulatedEvidenceRuns, simulatedRuns, isEnough) => {
     const reached = { ...NO_COVERAGE, evidenceRuns, simulatedEvidenceRuns, simulatedRuns };
-    expect(missingEvidence(reached, isCutShort) === null).toBe(isEnough);
+    expect(missingEvidence(reached) === null).toBe(isEnough);
   },
 );

@@ -478,11 +478,12 @@ const RUNS_PER_EVIDENCE_RUN = 20;
  * a simulation in which nothing happens. A small number of runs is the user's choice and lowers the
  * requirement; a time limit that cuts the search short does not.
  */
-export function missingEvidence(reached: ClusterCoverage, wasCutShort: boolean): string | null {
+export function missingEvidence(reached: ClusterCoverage): string | null {
   const { runs, evidenceRuns, simulatedRuns, simulatedEvidenceRuns } = reached;
-  const required = wasCutShort
-    ? ENOUGH_EVIDENCE_RUNS
-    : Math.min(ENOUGH_EVIDENCE_RUNS, Math.floor(simulatedRuns / RUNS_PER_EVIDENCE_RUN));
+  const required = Math.min(
+    ENOUGH_EVIDENCE_RUNS,
+    Math.floor(simulatedRuns / RUNS_PER_EVIDENCE_RUN),
+  );
   if (simulatedEvidenceRuns < required)
     return (
       `too little happened: ${count(simulatedEvidenceRuns)} of ` +

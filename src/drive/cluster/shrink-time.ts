@@ -22,6 +22,10 @@ export class ShrinkTime {
     this.startMs = nowMs();
   }
 
+  get isSpending(): boolean {
+    return this.deadlineMs !== undefined;
+  }
+
   /** True if the work in `spend` should end. */
   isUp(deservesOvertime = false): boolean {
     const overtimeMs = deservesOvertime && this.limitSeconds === undefined ? OVERTIME_MS : 0;

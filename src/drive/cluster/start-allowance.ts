@@ -8,7 +8,7 @@ import { type ClusterOptions, CLUSTER_DEFAULTS, MIN_RUNS } from './options.js';
 
 /** The share of a default test. `--random-runs` must not change what the probes see, or `--run` would differ. */
 const SHARE_OF_TEST = 0.05;
-const USUAL_STEPS_PER_RUN = 400;
+export const USUAL_STEPS_PER_RUN = 400;
 
 /** Starting a program's nodes costs about this much. A calm start is free, since it lengthens all runs alike. */
 const STEPS_PER_START = 200;

@@ -45,11 +45,13 @@ describe.skipIf(!canBuild)('go-store', { timeout: 900_000 }, () => {
   });
 
   test('shows the messages on connections that the calm start has opened', () => {
-    expect(drive('twice', '--shrink-runs=0').stdout).toMatch(/\d\. deliver .*: Store.Accept /);
+    expect(drive('twice', '--random-runs=300', '--shrink-runs=0').stdout).toMatch(
+      /\d\. deliver .*: Store.Accept /,
+    );
   });
 
   test("names Go's option for the drift that a lease allows", () => {
-    expect(drive('deposed', '--shrink-runs=0').stdout).toContain(
+    expect(drive('deposed', '--random-runs=300', '--shrink-runs=0').stdout).toContain(
       'such as Clocks: paxcheck.Fields{"drift": 0.1} in Options',
     );
   });

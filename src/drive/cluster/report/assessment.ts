@@ -14,11 +14,10 @@ import { adviseDecisionEvents, hidesProgress, lacksWholeLogDecisions } from '../
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeUnreportedKinds } from '../required-kinds.js';
-import { missingRuns } from '../search/budget.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { STORE_ADVICE, isStore } from '../store.js';
 import { type ClusterFinding, buildFinding, worstFirst } from './finding.js';
-import { type Gap, MORE_TIME_ADVICE, TOO_EARLY, listGaps } from './gaps.js';
+import { type Gap, TOO_EARLY, lackOfTimeOf, listGaps } from './gaps.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
 
@@ -31,13 +30,13 @@ export interface Assessment {
   readonly hasDecided: boolean;
   /** True for a report from the midst of a search that has found nothing yet. */
   readonly isTooEarly: boolean;
-  /** Why the runs that the clock has allowed are too few. */
+  /** What the time limit has left out. It is one of the gaps. */
   readonly lackOfTime: string | null;
   /** Why the runs have reached too little. */
   readonly lackOfEvidence: string | null;
   /** True if that is because the nodes never report a kind of event that they must. */
   readonly lacksKinds: boolean;
-  /** True if nothing but these two keeps the test from a verdict. */
+  /** True if nothing but `lackOfEvidence` keeps the test from a verdict. */
   readonly onlyLacksRuns: boolean;
   /** Advice, if the failing nodes seem to have roles that they do not declare. */
   readonly undeclaredRoles: string | undefined;
@@ -55,9 +54,8 @@ export function assess(results: ClusterSuiteResults): Assessment {
   const findings = ranked.map(({ finding }) => finding);
   const reached =
     replayed === undefined ? harness.reached : coverageOfReplay(harness, replayed.run);
-  const isCutShort = wasCutShort(results);
-  const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
-  const lackOfEvidence = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const lackOfTime = lackOfTimeOf(results)?.reason ?? null;
+  const lackOfEvidence = replayed === undefined ? missingEvidence(reached) : null;
   const omitsDecisions = replayed === undefined && lacksWholeLogDecisions(reached);
   // What the runs have not reached yet says nothing about the nodes.
   const isTooEarly = results.coverage.isUnderWay === true && findings.length === 0;
@@ -74,7 +72,6 @@ export function assess(results: ClusterSuiteResults): Assessment {
         ({ rule, severity }) =>
           rule !== ASSERTION && (severity === 'consensus' || severity === 'safety'),
       ),
-    isOutOfTime: lackOfTime !== null,
     hasTooFewRuns: lackOfEvidence !== null,
   };
   const [worst] = ranked;
@@ -89,7 +86,7 @@ export function assess(results: ClusterSuiteResults): Assessment {
     lackOfEvidence,
     lacksKinds:
       lackOfEvidence !== null && lackOfEvidence === describeUnreportedKinds(reached.requiredKinds),
-    onlyLacksRuns: ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name),
+    onlyLacksRuns: verdictRowFor(evidence).name === 'too-few-runs',
     undeclaredRoles:
       worst === undefined || worst.finding.harm?.observed === true
         ? undefined
@@ -102,7 +99,8 @@ export function describeShortfall(
   { harness, replayed }: ClusterSuiteResults,
   { lackOfTime, hasDecided, lackOfEvidence, lacksKinds }: Assessment,
 ): Gap | undefined {
-  if (lackOfTime !== null) return { reason: lackOfTime, remedy: MORE_TIME_ADVICE };
+  // What the runs had no time to reach says nothing about the nodes.
+  if (lackOfTime !== null) return undefined;
   if (replayed === undefined && !hasDecided)
     return {
       reason: describeNoDecision(harness),
@@ -139,9 +137,6 @@ export const describeNoDecision = ({ hosts }: ClusterHarness): string =>
 
 export const mayPass = (verdict: Verdict): boolean =>
   verdict === 'conforms' || verdict === 'deviates';
-
-export const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
-  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
 
 /** Returns the outcomes of the searches that could not determine a violation's safety impact. */
 export const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>

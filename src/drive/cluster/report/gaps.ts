@@ -1,6 +1,6 @@
 /** Why a cluster test cannot pass whatever it has found, each reason with its remedy. */
 
-import { plural } from '../../../base/base.js';
+import { count, plural } from '../../../base/base.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { listEventGaps } from '../event-advice.js';
 import type { ClusterSuiteResults } from './suite-results.js';
@@ -17,8 +17,25 @@ export interface Gap {
 export const describeGap = ({ reason, remedy }: Gap): string =>
   remedy === undefined ? `${reason}.` : `${reason}. ${remedy}`;
 
-export const MORE_TIME_ADVICE =
-  'Raise --max-seconds, or replace it with --random-runs, which has no time limit.';
+export const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
+  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
+
+export const adviseMoreTime = ({ timeAdvice }: ClusterSuiteResults): string =>
+  timeAdvice ?? 'Raise or omit --max-seconds.';
+
+/** Whatever the time limit has left out might have failed. */
+export function lackOfTimeOf(results: ClusterSuiteResults): Gap | undefined {
+  if (!wasCutShort(results)) return undefined;
+  const { harness, requiredRuns = 0 } = results;
+  const { simulatedRuns } = harness.reached;
+  return {
+    reason:
+      simulatedRuns < requiredRuns
+        ? `time ran out after ${count(simulatedRuns)} of the ${plural(requiredRuns, 'simulated run')} that a pass needs`
+        : 'time ran out before the last checks that a pass needs',
+    remedy: adviseMoreTime(results),
+  };
+}
 
 export const TOO_EARLY: Gap = {
   reason: 'no violations so far',
@@ -86,9 +103,10 @@ export function listGaps(results: ClusterSuiteResults, reached: ClusterCoverage)
           }
         : {
             reason: 'time ran out before it was clear whether a busy cluster is stuck',
-            remedy: MORE_TIME_ADVICE,
+            remedy: adviseMoreTime(results),
           }),
     ...listEventGaps(reached, { isReplay: results.replayed !== undefined }),
+    lackOfTimeOf(results) ?? false,
   ];
   return gaps.filter((gap) => gap !== false);
 }

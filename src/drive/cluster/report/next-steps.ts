@@ -17,7 +17,6 @@ import { isStore } from '../store.js';
 import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
-import { MORE_TIME_ADVICE } from './gaps.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
 import { adviseOnFaults } from './machine-faults.js';
 import type { ClusterSuiteResults } from './suite-results.js';
@@ -69,12 +68,10 @@ const hasSeparateNodes = ({ start = [], steps = [], calmMs }: ClusterFinding): b
   calmMs === undefined &&
   [...start, ...steps].every(({ node, out = [] }) => out.every(({ to }) => to === node));
 
-/** `needsTime` is true if a higher time limit could change the result. */
 export function listNextSteps(
   results: ClusterSuiteResults,
   assessment: Assessment,
   common: CommonReport<'cluster'>,
-  needsTime: boolean,
 ): string[] {
   const { harness, failures } = results;
   const { findings, reached, evidence, undeclaredRoles } = assessment;
@@ -85,7 +82,8 @@ export function listNextSteps(
   // The other verdicts do not rest on the gaps, and so their summaries name none.
   const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
   // A program starts with a run without faults, which needs little time to decide.
-  const mayHaveLackedTime = needsTime && !evidence.tested && harness.options.program === undefined;
+  const mayHaveLackedTime =
+    lackOfTime !== null && !evidence.tested && harness.options.program === undefined;
   return [
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
     ...(caps?.sockets === true && findings.filter(isConflict).some(hasSeparateNodes)
@@ -93,17 +91,14 @@ export function listNextSteps(
       : []),
     ...findings.slice(0, 1).flatMap((first) => adviseOnFaults(first.shortRun ?? first, hello)),
     ...(mayPass(verdict) ? listCaveats(harness).map(({ advice }) => advice) : []),
-    ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
+    ...(mayPass(verdict) || onlyLacksRuns
       ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
       : []),
     ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(harness)
       ? [adviseProtocolEvents(harness)]
       : []),
     ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${lackOfEvidence}.`] : []),
-    ...new Set([
-      ...decisiveGaps.flatMap(({ remedy }) => remedy ?? []),
-      ...(needsTime && verdict === 'inconclusive' ? [MORE_TIME_ADVICE] : []),
-    ]),
+    ...new Set(decisiveGaps.flatMap(({ remedy }) => remedy ?? [])),
     ...(failures.some(({ needsDuplicate }) => needsDuplicate === true)
       ? [adviseOnDuplicates(hello)]
       : []),
@@ -119,7 +114,7 @@ export function listNextSteps(
       ? []
       : suggestNextSteps(common, findings, results)),
     ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
-    ...(onlyLacksRuns && lackOfTime === null && !lacksKinds ? [adviseMoreRuns(harness)] : []),
+    ...(onlyLacksRuns && !lacksKinds ? [adviseMoreRuns(harness)] : []),
   ];
 }
 

@@ -24,7 +24,10 @@ export interface ClusterSuiteResults {
   readonly harness: ClusterHarness;
   readonly coverage: SearchCoverage;
   readonly failures: readonly ReportedFailure[];
+  /** The simulated runs of the whole search. */
   readonly requiredRuns?: number;
+  /** What to do if the time limit has ended the search. */
+  readonly timeAdvice?: string;
   /** The number of jobs among which the simulated runs are divided. */
   readonly shardCount?: number | undefined;
   /** True if the user has asked for one simulated run by its number. */

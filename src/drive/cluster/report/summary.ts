@@ -34,7 +34,7 @@ export function composeSummary(
   const { harness, replayed, nondeterminism = null } = results;
   const result =
     (isTooEarly ? evidence.gaps[0] : null) ??
-    (onlyLacksRuns || (!evidence.tested && findings[0]?.rule !== ASSERTION) ? lackOfTime : null) ??
+    (!evidence.tested && findings[0]?.rule !== ASSERTION ? lackOfTime : null) ??
     (onlyLacksRuns ? lackOfEvidence! : summarize(results, verdict, evidence, findings));
   const caveats = mayPass(verdict) ? listCaveats(harness) : [];
   return (

@@ -4,9 +4,9 @@ import { type NodeModule, LocalClusterConnection } from '../../adapter/module/no
 import { createDisksFor } from '../../adapter/module/setup.js';
 import { openHosts } from '../hosts.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { describeProgress, startBudget } from './budget.js';
-import type { DriveClusterOptions } from './drive.js';
-import { runClusterSuite } from './search.js';
+import { startTimeLimit, stepLimitOf } from './budget.js';
+import { Forecast } from './forecast.js';
+import { type SearchOptions, runClusterSuite } from './search.js';
 
 interface Behaviour {
   /** The time that each run takes to start, and that each message takes. */
@@ -21,7 +21,11 @@ interface Behaviour {
 }
 
 /** Tests nodes that each decide in slots of their own, on a clock that only they advance. */
-async function search(behaviour: Behaviour, options: DriveClusterOptions = {}) {
+async function search(
+  behaviour: Behaviour,
+  options: SearchOptions & { maxSeconds?: number } = {},
+  progress?: (text: string) => void,
+) {
   const { runMs = 0, stepMs = 0, delaySteps = 0, fallsIdle, unsafeFromRun = Infinity } = behaviour;
   let [nowMs, runCount] = [0, 0];
   const module: NodeModule = {
@@ -48,39 +52,50 @@ async function search(behaviour: Behaviour, options: DriveClusterOptions = {}) {
     },
   };
   const hosts = await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'node'));
-  const report = await runClusterSuite(hosts, createDisksFor(module), {
-    actions: 10,
-    proposals: 3,
-    quietSteps: 50,
-    shrinkRuns: 5,
-    ...options,
-    ...startBudget(options, 90, () => nowMs),
-  });
+  const report = await runClusterSuite(
+    hosts,
+    createDisksFor(module),
+    {
+      actions: 10,
+      proposals: 3,
+      quietSteps: 50,
+      shrinkRuns: 5,
+      ...options,
+      isLate: options.isLate ?? startTimeLimit(options.maxSeconds, () => nowMs),
+      forecast: new Forecast(options, () => nowMs),
+    },
+    progress,
+  );
   return { ...report, runs: report.reached.simulatedRuns, seconds: nowMs / 1000 };
 }
 
-describe('with the default limits', () => {
-  test('slow nodes take longer, and pass after 600 runs', { tags: 'long' }, async () => {
-    const report = await search({ runMs: 1000 });
-    expect(report).toMatchObject({ verdict: 'conforms', runs: 600, cutShort: true });
-    expect(describeClusterReport(report)[0]).toContain('600 simulated');
+describe('without a time limit', () => {
+  test(
+    'slow and fast nodes make the same runs, until the limit on steps',
+    { tags: 'long' },
+    async () => {
+      const options = { stepLimit: 20_000 };
+      const [slow, fast] = [await search({ runMs: 10_000 }, options), await search({}, options)];
+      expect(slow).toMatchObject({ verdict: 'conforms', runs: fast.runs });
+      expect(slow.runs).toBeGreaterThan(600);
+      expect(slow.runs).toBeLessThan(5000);
+    },
+  );
+
+  test('the limit on steps leaves the minimum of runs', { tags: 'long' }, async () => {
+    const report = await search({ runMs: 1000 }, { stepLimit: 1 });
+    expect(report).toMatchObject({ verdict: 'conforms', runs: 600 });
+    expect(report).not.toHaveProperty('cutShort');
   });
 
-  test('a bug in a slow node is found long after the usual time', { tags: 'long' }, async () => {
-    expect((await search({ runMs: 1000, unsafeFromRun: 400 })).verdict).toBe('unsafe');
+  test('a bug in a slow node is found beyond the minimum of runs', { tags: 'long' }, async () => {
+    expect((await search({ runMs: 10_000, unsafeFromRun: 1000 })).verdict).toBe('unsafe');
   });
 
-  test('faster nodes use the usual time for further runs', { tags: 'long' }, async () => {
-    const { verdict, runs, seconds } = await search({ runMs: 100 });
-    expect(verdict).toBe('conforms');
-    expect(runs).toBeGreaterThan(700);
-    expect(seconds).toBeLessThan(100);
-  });
-
-  test('the search gives up within 30 minutes', async () => {
-    const { verdict, seconds } = await search({ runMs: 10_000 });
-    expect(verdict).toBe('inconclusive');
-    expect(seconds).toBeLessThanOrEqual(1800);
+  test('naming the runs or schedules removes the limit on steps, and naming the time does not', () => {
+    const limits = [{ runs: 900 }, { schedules: 9 }, { isLate: () => false }];
+    const isLimited = limits.map((given) => Number.isFinite(stepLimitOf(given, true, {})));
+    expect(isLimited).toEqual([false, false, true]);
   });
 });
 
@@ -89,22 +104,39 @@ describe('with a time limit', () => {
     ['conforms', false],
     ['deviates', true],
   ])(
-    'too few runs are inconclusive, and the advised command %s',
+    'an unfinished test is inconclusive, and the advised one %s in about two minutes',
     { tags: 'long' },
     async (verdict, fallsIdle) => {
-      const nodes = { runMs: 1000, fallsIdle };
-      const report = await search(nodes, { maxSeconds: 300 });
-      expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 600 });
+      const nodes = { runMs: 500, fallsIdle };
+      const report = await search(nodes, { maxSeconds: 100 });
+      expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 5000 });
       const invocation = {
-        boundArguments: ['--max-seconds', '300'],
+        boundArguments: ['--max-seconds', '100'],
         adapterArguments: ['--', 'n'],
       };
-      expect(describeClusterReport(report, { invocation }).join('\n')).toMatch(
-        /Continue: +paxcheck drive --role cluster --max-schedules 120 --random-runs 600 -- n\n/,
-      );
-      expect((await search(nodes, { schedules: 120, runs: 600 })).verdict).toBe(verdict);
+      const text = describeClusterReport(report, { invocation }).join('\n');
+      expect(text).toMatch(/Continue: +paxcheck drive --role cluster -- n\n/);
+      const [, runs, schedules] = /--random-runs (\d+) --max-schedules (\d+)/.exec(text)!;
+      const advised = await search(nodes, { runs: Number(runs), schedules: Number(schedules) });
+      expect(advised.verdict).toBe(verdict);
+      expect(advised.seconds).toBeGreaterThan(80);
+      expect(advised.seconds).toBeLessThan(160);
     },
   );
+
+  test('the minimum of runs does not excuse the rest', { tags: 'long' }, async () => {
+    const report = await search({ runMs: 100 }, { runs: 900, schedules: 0, maxSeconds: 100 });
+    expect(report.runs).toBeGreaterThan(600);
+    expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 900 });
+  });
+
+  test('nor do all simulated runs excuse the remaining checks', async () => {
+    let isLate = false;
+    const progress = (text: string) => void (isLate ||= text.startsWith('5 of'));
+    const report = await search({}, { runs: 5, isLate: () => isLate }, progress);
+    expect(report).toMatchObject({ verdict: 'inconclusive', runs: 5 });
+    expect(report.summary).toBe('time ran out before the last checks that a pass needs');
+  });
 
   test('a smaller number of runs passes only if it is completed', { tags: 'long' }, async () => {
     const bounds = { runs: 100, schedules: 0 };
@@ -141,13 +173,4 @@ describe('nodes that stay busy', () => {
     expect([verdict, summary]).toEqual(['inconclusive', expect.stringContaining('is stuck')]);
     expect(seconds).toBeCloseTo(15, 1);
   });
-});
-
-test.each([
-  [3, '3 of at least 600 simulated runs'],
-  [100, '100 of at least 600 simulated runs, about 300 s more'],
-  [1000, '1,000 of up to 5,000 simulated runs, about 30 s more'],
-])('progress after %i runs in a minute estimates the rest', (performed, text) => {
-  const budget = { ...startBudget({}, 90), elapsedSeconds: () => 60 };
-  expect(describeProgress(budget, { performed, required: 600, planned: 5000 })).toBe(text);
 });

@@ -86,8 +86,8 @@ describe('Fast Paxos clusters', () => {
   it.each<[string, DriveClusterOptions]>([
     ['a whole search', {}],
     [
-      'a shard with too few runs',
-      { shard: { number: 1, shardCount: 2 }, isLate: (timeShare = 1) => timeShare < 0.9 },
+      'a shard with too little evidence',
+      { shard: { number: 1, shardCount: 2 }, runs: 40, actions: 1 },
     ],
   ])(
     '%s is inconclusive if only the larger cluster loses events',
@@ -95,6 +95,8 @@ describe('Fast Paxos clusters', () => {
     async (_, options) => {
       const module = fastNode('right');
       const createNode: NodeModule['createNode'] = async (init) => {
+        // The first suite then has only runs of three nodes.
+        if (init.nodes.length === 5) throw new Error('too many nodes');
         const node = await module.createNode(init);
         if (init.nodes.length === 4) node.start = () => ({ events: [{ kind: 'lost', count: 1 }] });
         return node;

@@ -1,21 +1,15 @@
 /** The defaults of a test of a whole program, whose runs are slow. It answers first whether the nodes agree. */
 
 import { type ClusterOptions, MIN_RUNS } from '../options.js';
-import { ROUND } from './budget.js';
-
-export const PROGRAM_SECONDS = 120;
+import { schedulesFor } from './budget.js';
 
 /** The layers notice a program that computes or blocks, so this only has to outlast a busy machine. */
 export const PROGRAM_TIMEOUT_SECONDS = 60;
 
-type Limits = Partial<ClusterOptions> & { readonly maxSeconds?: number | undefined };
+/** If no node has decided after so many runs, the adapter is probably wrong, and its author is waiting. */
+export const MAX_RUNS_WITHOUT_DECISION = 20;
 
-/** Naming the number of runs removes the default time limit. */
-export function programDefaultsFor({ runs, schedules, maxSeconds }: Limits): Limits {
-  const plannedRuns = runs ?? MIN_RUNS;
-  return {
-    runs: plannedRuns,
-    schedules: schedules ?? Math.max(1, Math.ceil(plannedRuns / ROUND.runs)) * ROUND.schedules,
-    maxSeconds: maxSeconds ?? (runs === undefined ? PROGRAM_SECONDS : undefined),
-  };
-}
+export const programDefaultsFor = ({
+  runs = MIN_RUNS,
+  schedules = schedulesFor(runs),
+}: Partial<ClusterOptions>): Partial<ClusterOptions> => ({ runs, schedules });

@@ -171,18 +171,12 @@ describe('safety comes first', () => {
     });
   });
 
-  test.each([
-    [19, 'inconclusive'],
-    [20, 'conforms'],
-  ])('if time ends the search after %i runs, it is %s', async (runs, verdict) => {
+  test('a test that time ends before its last run is inconclusive', async () => {
     let isLate = false;
-    const progress = (text: string) => void (isLate ||= text.startsWith(`${runs} of`));
-    const report = await drive(
-      {},
-      { runs: 600, progress, isLate: (share = 1) => isLate && share < 1 },
-    );
-    expect(report).toMatchObject({ verdict, reached: { simulatedRuns: runs } });
-    expect(describeClusterReport(report).join('\n')).toContain('--random-runs 600');
+    const progress = (text: string) => void (isLate ||= text.startsWith('29 of'));
+    const report = await drive({}, { progress, isLate: (share = 1) => isLate && share < 1 });
+    expect(report).toMatchObject({ verdict: 'inconclusive', reached: { simulatedRuns: 29 } });
+    expect(report.next.join()).toMatch(/omit --max-seconds.*With --random-runs \d+, it takes/);
   });
 
   test('an adapter that shows no decision is told so after 20 runs', async () => {
@@ -223,13 +217,9 @@ test('a pass fits in a dozen lines, and --verbose adds the counts', async () => 
 });
 
 test.each([
-  [{}, { runs: 600, schedules: 120, maxSeconds: 120 }],
-  [{ runs: 600 }, { runs: 600, schedules: 120, maxSeconds: undefined }],
-  [{ runs: 10 }, { runs: 10, schedules: 20, maxSeconds: undefined }],
-  [
-    { maxSeconds: 9, schedules: 0 },
-    { runs: 600, schedules: 0, maxSeconds: 9 },
-  ],
+  [{}, { runs: 600, schedules: 120 }],
+  [{ runs: 10 }, { runs: 10, schedules: 20 }],
+  [{ schedules: 0 }, { runs: 600, schedules: 0 }],
 ])('the limits %j become %j', (given, limits) => {
-  expect(programDefaultsFor(given)).toMatchObject(limits);
+  expect(programDefaultsFor(given)).toEqual(limits);
 });

@@ -102,7 +102,8 @@ describe('registers that do not declare their profile', () => {
     const options: DriveClusterOptions = {
       ...SMALL_BOUNDS,
       shard: { number: 1, shardCount: 2 },
-      isLate: (timeShare = 1) => timeShare < 0.9,
+      runs: 40,
+      actions: 1,
     };
     expect(await driveNodes(registerModule(), options)).toHaveProperty('tooLittleEvidence', true);
     const report = await driveNodes(undeclaredRegister('right'), options);

@@ -48,7 +48,7 @@ const MEASURING_SHARE = 1 / 8;
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
   readonly plannedCount: number;
-  /** This shard's part of the runs that a pass needs. */
+  /** This shard's part of the runs that are made however many steps they take. */
   readonly requiredCount: number;
   performedCount = 0;
   /** The number of the run that was performed last. */
@@ -72,9 +72,7 @@ export class SimulatedRuns {
     this.shard = split.shard ?? ONLY_SHARD;
     this.plannedCount = split.run === undefined ? runCountOf(this.shard, bounds.runs) : 1;
     this.requiredCount =
-      split.run === undefined
-        ? runCountOf(this.shard, requiredRunsOf(bounds.runs, harness.options.program !== undefined))
-        : 0;
+      split.run === undefined ? runCountOf(this.shard, requiredRunsOf(bounds.runs)) : 0;
   }
 
   /**

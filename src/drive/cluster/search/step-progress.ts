@@ -10,7 +10,10 @@ export class StepProgress {
   private stepCount = 0;
   private shownAtMs = performance.now();
 
-  constructor(private readonly progress: ((text: string) => void) | undefined) {}
+  constructor(
+    private readonly progress: ((text: string) => void) | undefined,
+    private readonly onStep: () => void = () => undefined,
+  ) {}
 
   readonly show = (activity: string): void => {
     [this.activity, this.stepCount, this.shownAtMs] = [activity, 0, performance.now()];
@@ -19,7 +22,6 @@ export class StepProgress {
 
   /** Returns the same nodes, whose steps repeat the latest activity. */
   watch(hosts: NodeHosts): NodeHosts {
-    if (this.progress === undefined) return hosts;
     return {
       ...delegateTo(hosts),
       callNode: (node, body) => {
@@ -31,6 +33,7 @@ export class StepProgress {
 
   private countStep(): void {
     this.stepCount++;
+    this.onStep();
     if (performance.now() - this.shownAtMs < MAX_SILENT_MS) return;
     this.shownAtMs = performance.now();
     this.progress?.(`${this.activity} (${plural(this.stepCount, 'step')})`);
