@@ -1,5 +1,7 @@
 /** What a user can state about a history, where its entries do not show it. */
 
+import type { Limits } from '../check/evidence/limits.js';
+
 export const LAYOUT_NAMES = ['value', 'key-value', 'version-value', 'key-version-value'] as const;
 
 export interface HistoryOptions {
@@ -7,4 +9,6 @@ export interface HistoryOptions {
   readonly initialValue?: { readonly value: unknown } | undefined;
   /** The parts of each entry's `:value`. */
   readonly historyLayout?: (typeof LAYOUT_NAMES)[number] | undefined;
+  /** The limits of the check, which also bound the search for the initial value. */
+  readonly limits?: Limits | undefined;
 }

@@ -75,7 +75,7 @@ export interface HistoryProvenance extends Pick<MapProvenance, 'unreadable'> {
   readonly lacksAppliedCas?: true;
   /** Set if the user or the history states the initial value. */
   readonly isInitialStated?: true;
-  /** The initial value, if it was inferred and a client found it. */
+  /** The initial value, if it was inferred and the verdict may depend on it. */
   readonly assumedInitial?: 0 | null;
 }
 
