@@ -7,6 +7,12 @@ import type { BallotRule, BallotToken } from './wire.js';
 const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, roles: [] }));
 const orderOf = (ballots: BallotRule) => ballotOrder({ ballots, nodes });
 
+test('indexes a list of ballots once, however many slots use it', () => {
+  const order = ['a', 'b'];
+  expect(orderOf({ kind: 'list', order })).toBe(orderOf({ kind: 'list', order }));
+  expect(orderOf({ kind: 'list', order: ['b', 'a'] }).compare('a', 'b')).toBeGreaterThan(0);
+});
+
 const integer = fc.oneof(
   fc.nat(20),
   fc.nat(2 ** 31 - 1),
