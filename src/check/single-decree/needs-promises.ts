@@ -6,7 +6,7 @@
 
 import { includesQuorum } from '../../../model/quorum.js';
 import type { Trace } from '../../trace/trace.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { StateEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { type CompiledTrace, compileTrace } from '../rules/compile.js';
 import { notationOf } from '../rules/reports.js';
 import { isNoBallot } from '../rules/symbol-table.js';
@@ -63,6 +63,14 @@ function lacksQuorum(
   });
 }
 
+/** Returns the promise that a node claims to hold in a `restart` or `state` event, if it says. */
+export function promiseStatedIn(event: TraceEvent, header: TraceHeader): StateEvent['promised'] {
+  if (event.kind !== 'restart' && event.kind !== 'state') return undefined;
+  const losesState = event.kind === 'restart' && header.durable === 'none';
+  const { promised = losesState ? [] : undefined } = event;
+  return promised;
+}
+
 function goesBelowPromise(
   { header, rankOf, isComplete }: CompiledTrace,
   events: readonly TraceEvent[],
@@ -71,12 +79,9 @@ function goesBelowPromise(
   const answers = new Set<string>();
   return events.some((event) => {
     const highestPromisedBallot = highestPromises.get(event.at) ?? 0;
-    if (event.kind === 'restart' || event.kind === 'state') {
-      const losesState = event.kind === 'restart' && header.durable === 'none';
-      const { promised = losesState ? [] : undefined } = event;
-      if (promised === undefined) return false;
+    const promised = promiseStatedIn(event, header);
+    if (promised !== undefined)
       return (isNoBallot(promised) ? 0 : rankOf(promised)) < highestPromisedBallot;
-    }
     if (event.kind !== 'promise' && event.kind !== 'accepted') return false;
     const ballot = rankOf(event.ballot);
     if (event.kind === 'promise')

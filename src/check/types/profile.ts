@@ -10,7 +10,7 @@ import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { ProgressUnit } from '../evidence/trace-start.js';
 import type { Finding } from '../rules/finding.js';
 import type { Analysis } from './analysis.js';
-import type { CheckOptions } from './result.js';
+import type { WatchedCheckOptions } from './result.js';
 
 /**
  * The inputs for checking one run. `blindSpots` tracks where events may be missing. The pipeline
@@ -19,7 +19,7 @@ import type { CheckOptions } from './result.js';
 export interface CheckContext {
   readonly header: TraceHeader;
   readonly blindSpots: BlindSpots;
-  readonly options: CheckOptions;
+  readonly options: WatchedCheckOptions;
 }
 
 /** A trace whose events are present only if the caller has kept them. */

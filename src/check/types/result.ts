@@ -194,6 +194,12 @@ export interface CheckOptions {
   readonly limits?: Limits | undefined;
 }
 
+/** The options of a check whose caller shows its progress. */
+export interface WatchedCheckOptions extends CheckOptions {
+  /** Called often, with a function that describes the work in hand. */
+  readonly onProgress?: (describe: () => string) => void;
+}
+
 /**
  * The remaining budget of counterexample searches. Once its `left` field reaches 0, the safety
  * impact of further violations is reported as unknown.

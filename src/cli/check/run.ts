@@ -485,12 +485,14 @@ export class CheckRun {
     runLogs: readonly [Trace, ...Trace[]],
     identity: TraceIdentity,
   ): Promise<void> {
+    const onProgress = (describe: () => string): void =>
+      this.progressLine.update(() => `${describe()} in the run of ${showText(runLogs[0].file)}`);
     const finish = async (): Promise<CheckResult> => {
       const logs = runLogs.map((trace) => this.toNodeLog(trace));
       const result = await checkLogsWithSlips(
         logs,
         trustOf(this.task),
-        checkOptionsOf(this.task),
+        { ...checkOptionsOf(this.task), onProgress },
         this.orderOutput,
       );
       this.orderOutput?.end();

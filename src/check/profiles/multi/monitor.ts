@@ -78,7 +78,10 @@ export function createMultiPaxosMonitor(
             analyzeReplicatedLog(
               firstPass,
               traceInfo,
-              { slots: projector.traces(traceInfo, blindSpots), citedEvents },
+              {
+                slots: projector.traces(traceInfo, blindSpots, firstPass.unsuspectedSlots),
+                citedEvents,
+              },
               context,
             ),
             context,

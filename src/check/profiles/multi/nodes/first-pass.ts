@@ -3,16 +3,17 @@
  * checker.
  */
 
-import { LimitError } from '../../../../base/base.js';
+import { count, LimitError } from '../../../../base/base.js';
 import { type SourcePosition, traceError } from '../../../../trace/parse/errors.js';
 import { RunReader } from '../../../../trace/run-reader.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import { type Limits, limitOf } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import { mergeNodes } from '../../../ordering/merge.js';
 import { LOOKAHEAD_EVENTS } from '../../../ordering/root-causes.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
+import type { WatchedCheckOptions } from '../../../types/result.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import type { Deadlock } from './cycles.js';
 import { MultiPaxosMergePolicy } from './merge.js';
@@ -63,6 +64,8 @@ export function mergedHeaderOf(nodeLogs: readonly NodeLog[]): TraceHeader {
   return { ...header, order: 'total', linearized: true, complete };
 }
 
+const EVENTS_PER_PROGRESS = 1000;
+
 export interface MergeResult {
   readonly checker: StreamingChecker;
   /** The reader after the last event. */
@@ -77,7 +80,7 @@ export async function mergeNodeLogs(
   header: TraceHeader,
   lineNumbers: LineNumbers,
   blindSpots: BlindSpots,
-  limits: Limits | undefined,
+  { limits, onProgress }: WatchedCheckOptions,
   orderConsumer?: OrderedEventConsumer,
   constraints?: OrderConstraints,
 ): Promise<MergeResult> {
@@ -109,6 +112,8 @@ export async function mergeNodeLogs(
       orderConsumer?.event(event, { file, line });
       blindSpots.survey.recordEvent(event, globalLine);
       checker.feed(event, globalLine);
+      if (checker.eventCount % EVENTS_PER_PROGRESS === 0)
+        onProgress?.(() => `${count(checker.eventCount)} events checked`);
     }
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;

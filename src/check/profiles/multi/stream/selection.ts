@@ -23,6 +23,8 @@ export interface FirstPass {
   readonly examinedSlots: readonly number[];
   /** The slots that are searched for unlogged events. */
   readonly searchedSlots: ReadonlySet<number>;
+  /** The searched slots that need nothing but that search. */
+  readonly unsuspectedSlots: ReadonlySet<number>;
   /**
    * Maps a slot examined in the second pass to the unexamined slots that had the same findings in
    * the same states.
@@ -116,6 +118,9 @@ export function finishFirstPass(
     ruleCoverage,
     suspectSlots,
     searchedSlots,
+    unsuspectedSlots: searchedSlots.difference(
+      new Set([...suspectSlots, ...seriousCandidates.map(({ slot }) => slot)]),
+    ),
     examinedSlots: [
       ...new Set([
         ...suspectSlots,

@@ -4,12 +4,17 @@
  */
 
 import { hasTrait } from '../../../../../model/rules/attributes.js';
+import { count } from '../../../../base/base.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
 import { limitOf } from '../../../evidence/limits.js';
 import type { Finding } from '../../../rules/finding.js';
-import { type DecisionOptions, analyzeDecision } from '../../../single-decree/decision.js';
+import { analyzeDecision } from '../../../single-decree/decision.js';
 import { type Analysis, hasCounterexample } from '../../../types/analysis.js';
-import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
+import type {
+  Explanation,
+  ImpactSearchBudget,
+  WatchedCheckOptions,
+} from '../../../types/result.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 import { withoutFindingsOnQuorums } from './unknown-quorums.js';
 
@@ -34,12 +39,13 @@ export function analyzeSlots(
   slots: readonly SlotTrace[],
   searchedSlots: ReadonlySet<number>,
   visibility: Visibility,
-  options: DecisionOptions & { readonly explorations: ImpactSearchBudget },
+  options: WatchedCheckOptions & { readonly explorations: ImpactSearchBudget },
   hasUnknownQuorums: (slot: number) => boolean,
 ): SlotAnalyses {
   let explanation: Explanation | undefined;
   let isUnsafe = false;
-  const analyses = slots.map(({ slot, trace, implicitPromiseLines, unexplained }) => {
+  const analyses = slots.map(({ slot, trace, implicitPromiseLines, unexplained }, index) => {
+    options.onProgress?.(() => `${count(index)} of ${count(slots.length)} slots examined`);
     const { outcome = 'found', steps = 0, hidden = [] } = explanation ?? {};
     const reading = analyzeDecision(trace, {
       ...options,
