@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import { findOrigin, formatError, formatFrames, listCauses } from './frames.js';
 import { real } from './real.js';
-import { notify } from './runtime/console.js';
+import { hasPrinted, notify } from './runtime/console.js';
 import { current } from './start.js';
 
 /** The errors that a mistake in the code causes, and that no lost call explains. */
@@ -64,6 +64,12 @@ function noteMissingAddon(failure: string): void {
   if (step.missingAddon === undefined || number > 0) return;
   const { what, stack } = step.missingAddon;
   limit(`${what}. Without it, the program fails with: ${failure.split('\n')[0]}`, stack);
+}
+
+/** Call it when the program has nothing left to wait for, as after `main().catch(console.error)`. */
+export function notePrintedRefusal(): void {
+  const { what, stack } = current().step.missingAddon ?? {};
+  if (what !== undefined && hasPrinted(describeLimit(what))) limit(what, stack);
 }
 
 /** `fetch` reports a lost call as a TypeError with a cause. */

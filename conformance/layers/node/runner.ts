@@ -9,6 +9,7 @@ import {
   describeLimit,
   isFailedCall,
   limit,
+  notePrintedRefusal,
   noteRefusal,
   reportAdapterError,
   reportUncaught,
@@ -179,7 +180,10 @@ export class Runner {
 
   /** Ends the step, and returns the further fields of its answer. */
   leave(): object {
-    if (!this.awaitsInput()) exitIfFailed();
+    if (!this.awaitsInput()) {
+      notePrintedRefusal();
+      exitIfFailed();
+    }
     tcp().finishStep();
     const room = MAX_ANSWER_LENGTH - this.start.step.sentLength;
     if (room < 0)

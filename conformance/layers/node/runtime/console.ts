@@ -17,6 +17,8 @@ const log: string[] = [];
 /** Adds a line that the program has not printed. */
 export const notify = (text: string): void => void log.push(`paxcheck: ${text}\n`);
 
+export const hasPrinted = (text: string): boolean => log.some((line) => line.includes(text));
+
 export function writeLog(): void {
   if (log.length > 0) real.process.stderr.write(log.splice(0).join(''));
 }

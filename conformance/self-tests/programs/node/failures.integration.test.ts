@@ -69,6 +69,11 @@ const LIMITS: [string, Case, RegExp][] = [
     { files: withAddon('setTimeout(() => { throw error; }, 5);'), main: 'import "./a.cjs";' },
     /the addon a\.node/,
   ],
+  [
+    'an addon whose error it only prints',
+    { files: withAddon('console.error(error);'), main: 'import "./a.cjs";' },
+    /the addon a\.node/,
+  ],
   ['an inherited socket', { main: 'net.createServer().listen({ fd: 3 });' }, /inherits/],
   ['a bound socket', { main: 'new net.BoundSocket();' }, /BoundSocket/],
   ['`util.throttle`', { main: '(await import("node:util")).throttle(print, 1, 5);' }, /throttle/],
