@@ -1,6 +1,6 @@
 /** The synchronous calls of node:fs, by their names without `Sync`. The other styles are built on them. */
 
-import type { Dirent, StatFsOptions, StatOptions, TimeLike } from 'node:fs';
+import type { BigIntStats, Dirent, StatFsOptions, StatOptions, Stats, TimeLike } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { Readable } from 'node:stream';
 import { codedError, limit } from '../failures.js';
@@ -10,6 +10,7 @@ import { randomFraction } from '../runtime/clock.js';
 import * as descriptors from './descriptors.js';
 import { journal, nameInFolder } from './journal.js';
 import { type PathLike, overlay } from './overlay.js';
+import { moveTimes, setTimes, withOwnTimes } from './times.js';
 
 const { fs } = real;
 
@@ -222,6 +223,7 @@ function rename(oldName: PathLike, newName: PathLike): void {
   else journal().add('rename', from, { to: nameInFolder(to) });
   descriptors.move(to);
   descriptors.move(from, to);
+  moveTimes(from, to);
 }
 
 function listEntries(folder: string, isRecursive: boolean): Dirent[] {
@@ -284,12 +286,22 @@ const marking =
   (file: PathLike | number, ...values: Values): void => {
     const path = typeof file === 'number' ? descriptors.pathOf(file, 'fchmod') : pathOf(file);
     if (path === undefined) return;
-    if (overlay().isOwn(path)) mark(locate(path), ...values);
+    if (overlay().isOwn(path)) mark(path, ...values);
     else fs.statSync(locate(path));
   };
 
-const chmod = marking<[mode: string | number]>(fs.chmodSync);
-const utimes = marking<[accessed: TimeLike, modified: TimeLike]>(fs.utimesSync);
+const chmod = marking((path, mode: string | number) => fs.chmodSync(locate(path), mode));
+
+const utimes = marking((path, accessed: TimeLike, modified: TimeLike) => {
+  fs.utimesSync(locate(path), accessed, modified);
+  const { atimeMs, mtimeMs } = fs.statSync(locate(path));
+  setTimes(path, { atime: atimeMs, mtime: mtimeMs });
+});
+
+type Status = Stats | BigIntStats | undefined;
+
+const dated = (path: string | undefined, status: Status): Status =>
+  status && path !== undefined && overlay().isOwn(path) ? withOwnTimes(path, status) : status;
 
 /** The program may write to any old file that it can see. */
 function access(name: PathLike, mode = 0): void {
@@ -341,9 +353,14 @@ export const CALLS = {
       positionOf(position),
     ),
   fstat: (descriptor: number, options?: StatOptions) =>
-    fs.fstatSync(descriptors.realDescriptorOf(descriptor), options),
-  stat: (name: PathLike, options?: StatOptions) => fs.statSync(locate(name), options),
-  lstat: (name: PathLike, options?: StatOptions) => fs.lstatSync(locate(name), options),
+    dated(
+      descriptors.pathOf(descriptor, 'fstat'),
+      fs.fstatSync(descriptors.realDescriptorOf(descriptor), options),
+    ),
+  stat: (name: PathLike, options?: StatOptions) =>
+    dated(pathOf(name), fs.statSync(locate(name), options)),
+  lstat: (name: PathLike, options?: StatOptions) =>
+    dated(pathOf(name), fs.lstatSync(locate(name), options)),
   statfs: (name: PathLike, options?: StatFsOptions) => fs.statfsSync(locate(name), options),
   realpath: (name: PathLike, options?: Options) => encode(realpath(name), options),
   readlink: (name: PathLike, options?: Options) => encode(fs.readlinkSync(locate(name)), options),

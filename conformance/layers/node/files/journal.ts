@@ -4,6 +4,7 @@ import type { FileOperation } from '../../../../src/trace/wire/wire.js';
 import { findOwnLine } from '../frames.js';
 import { tcp } from '../network/tcp.js';
 import { type Start, perStart } from '../start.js';
+import { noteChange } from './times.js';
 
 const MAX_OPERATIONS = 2000;
 const MAX_DATA_LENGTH = 350_000;
@@ -23,6 +24,7 @@ class Journal {
   constructor(private readonly start: Start) {}
 
   add(kind: FileOperation['do'], path: string, details: Details = {}): void {
+    noteChange(kind, path);
     this.dataLength += details.data?.length ?? 0;
     this.hasGivenUp ||=
       this.operations.length === MAX_OPERATIONS || this.dataLength > MAX_DATA_LENGTH;

@@ -1,9 +1,9 @@
 /** The clocks and random numbers of a start, which repeat with the seed. */
 
 import { randomNumbers } from '../../../../src/base/random.js';
-import { findRunning, perStart } from '../start.js';
+import { current, findRunning, perStart } from '../start.js';
 
-const EPOCH_MS = 1_700_000_000_000;
+export const EPOCH_MS = 1_700_000_000_000;
 
 // Programs make ballots of the time. For real, two machines hardly ever read the same millisecond,
 // and a restart takes some.
@@ -44,6 +44,13 @@ function readTimeOrigin(): number {
   return EPOCH_MS + readOrigin() + skewMs;
 }
 
+/** Reads the wall clock without moving it. */
+export function peekTime(): number {
+  const { firstMs, readingCount } = clock();
+  const uptimeMs = current().host.now() - firstMs + MS_PER_READING * readingCount;
+  return Math.floor(readTimeOrigin() + uptimeMs);
+}
+
 /** Call it as a node starts, since its uptime counts from then. */
 export const startClock = (): void => void clock();
 
@@ -70,15 +77,22 @@ export function fillRandomly<View extends ArrayBufferView | ArrayBuffer>(
 
 interface TemporalNamespace {
   readonly Now: { timeZoneId(): string };
-  readonly Instant: {
-    fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): ZonedDateTime };
-  };
+  readonly Instant: { fromEpochMilliseconds(ms: number): Instant };
+}
+
+interface Instant {
+  toZonedDateTimeISO(zone: unknown): ZonedDateTime;
 }
 
 type ZonedDateTime = Record<`toPlain${'DateTime' | 'Date' | 'Time'}`, () => unknown>;
 
-function replaceTemporal({ Now, Instant }: TemporalNamespace): void {
-  const instant = () => Instant.fromEpochMilliseconds(Date.now());
+/** Node can be built without it. */
+const { Temporal } = globalThis as { Temporal?: TemporalNamespace };
+
+export const instantAt = (ms: number): Instant => Temporal!.Instant.fromEpochMilliseconds(ms);
+
+function replaceTemporal({ Now }: TemporalNamespace): void {
+  const instant = (): Instant => instantAt(Date.now());
   const inZone = (zone: unknown = Now.timeZoneId()): ZonedDateTime =>
     instant().toZonedDateTimeISO(zone);
   Object.assign(Now, {
@@ -113,7 +127,5 @@ export function replaceClocks(): void {
   Date.now = () => Math.floor(readTimeOrigin() + readUptime());
   globalThis.Date = new Proxy(Date, { apply: () => new Date().toString() });
   replaceDateFormats();
-  // Node can be built without it.
-  const { Temporal } = globalThis as { Temporal?: TemporalNamespace };
   if (Temporal !== undefined) replaceTemporal(Temporal);
 }

@@ -436,6 +436,19 @@ const WITH_FILES: Record<string, Case> = {
         async () => print(String(await fs.createReadStream('y', { fs: own }).toArray())),
       ]) await attempt(work);`,
   },
+  'their times': {
+    main: `
+      const isRecent = (time) => Math.abs(Date.now() - Number(time)) < 60_000;
+      fs.mkdirSync('lock');
+      fs.writeFileSync('lock/old', '');
+      fs.utimesSync('lock/old', 1000, 2000);
+      fs.renameSync('lock', 'moved');
+      const { atimeMs, mtime, ctime } = fs.statSync('moved/old');
+      print(atimeMs, mtime, isRecent(ctime), isRecent(fs.lstatSync('moved').birthtime));
+      const fd = fs.openSync('moved/old', 'a');
+      fs.writeSync(fd, 'x');
+      print(isRecent(fs.fstatSync(fd).mtime), isRecent(fs.statSync('.', { bigint: true }).mtimeNs / 1_000_000n));`,
+  },
   'wrong arguments': {
     main: `
       for (const work of [
@@ -476,6 +489,9 @@ const REPEATED: Record<string, Case> = {
   },
   'Temporal.Now': {
     main: "for (const name of Object.getOwnPropertyNames(Temporal.Now)) print(String(Temporal.Now[name]('+01:00')));",
+  },
+  'the time of a file': {
+    main: "fs.writeFileSync('x', 'x'); print(String(fs.statSync('x').mtimeInstant));",
   },
   'other clocks': {
     main: `
