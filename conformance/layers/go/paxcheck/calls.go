@@ -49,6 +49,7 @@ func listRules(f *files) []rule {
 		{afterSwitchPoint(f.unlink), [3]string{"unlink", "unlinkat"}},
 		{afterSwitchPoint(f.removeFolder), [3]string{"rmdir"}},
 		{f.truncate, [3]string{"truncate"}},
+		{f.read, [3]string{byDescriptor: "read pread"}},
 		{f.write, [3]string{byDescriptor: "write writev pwrite pwritev pwritev2"}},
 		{f.resize, [3]string{byDescriptor: "ftruncate fallocate"}},
 		{f.transfer, [3]string{byDescriptor: "copy_file_range sendfile splice"}},

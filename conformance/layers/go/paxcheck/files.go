@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"syscall"
 )
 
@@ -20,8 +19,6 @@ const layerDescriptor = syscall.HostedDescriptor + 1
 
 // exchangesNames is a flag of renameat2.
 const exchangesNames = 0x2
-
-var harmlessDevices = []string{os.DevNull, "/dev/zero", "/dev/random", "/dev/urandom"}
 
 // files answers the program's system calls on files, and keeps every change in the node's folder.
 type files struct {
@@ -149,9 +146,8 @@ func (f *files) open(c *call) error {
 	c.SetArgument(c.taken-1, uintptr(flags&^synchronousFlags))
 	if t.argument < 0 {
 		return syscall.ENOENT
-	} else if slices.Contains(harmlessDevices, t.path) {
-		t.redirect(c, t.path)
-		return c.Perform()
+	} else if isDevice(t.path) {
+		return f.openDevice(c, t)
 	}
 	reads, writes := flags&syscall.O_ACCMODE != syscall.O_WRONLY, flags&syscall.O_ACCMODE != syscall.O_RDONLY
 	creates, truncates := flags&syscall.O_CREAT != 0, flags&syscall.O_TRUNC != 0
@@ -291,7 +287,7 @@ func (f *files) truncate(c *call) error {
 // changeAttribute changes the node's copy, also if the program has opened the user's file.
 func (f *files) changeAttribute(c *call, change func(own string) error) error {
 	t := f.takeTarget(c)
-	if c.form == byDescriptor && (t.path == "" || !exists(f.find(t.place))) {
+	if isDevice(t.path) || c.form == byDescriptor && (t.path == "" || !exists(f.find(t.place))) {
 		return nil // No one could see the change.
 	} else if t.path == "" {
 		return syscall.ENOENT

@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -66,6 +67,7 @@ func newNetwork(host *Host, acceptedEarlier map[string]int) *network {
 		n.lookUp(node)
 	}
 	net.Hosted.Open, net.Hosted.NoteSpelling = n.open, n.noteSpelling
+	net.Hosted.NeedsOwnConnection = needsOwnConnection
 	net.Hosted.LookUp = func(host string) net.IP { return net.IP(n.lookUp(host).AsSlice()).To16() }
 	return n
 }
@@ -101,12 +103,32 @@ func (n *network) open(ctx context.Context, name string, localAddress, remoteAdd
 	return opened, n.bound.bind(local, binding{opened, local.IP.Addr(), strings.TrimPrefix(name, kind), mayShare})
 }
 
-// isImmediate reports whether a message bypasses the simulated network. In some runs only the
-// client's do, since a node's own acceptor may well answer last. Saved schedules without that setting
-// have the first choice.
+// These are the choices for a node's messages to itself, since its own acceptor may well answer last.
+const (
+	immediate = "immediate"
+	late      = "late"
+	// Only saved schedules have this one. It is like late, but the client shares the program's
+	// HTTP connections, so a call on one of the client's is no step of the schedule.
+	lateUnlessShared = "delayed"
+)
+
+// chooseDeliveryToItself returns immediate for a saved schedule without the setting.
+func chooseDeliveryToItself() string {
+	const setting = "messages to itself"
+	if string(process.host.settings.Chosen[setting]) == strconv.Quote(lateUnlessShared) {
+		return Choose(process.host, setting, immediate, lateUnlessShared)
+	}
+	return Choose(process.host, setting, immediate, late)
+}
+
+// isImmediate reports whether a message bypasses the simulated network, as the client's always do.
 func isImmediate(peer string) bool {
-	return peer == process.ID &&
-		(process.client.isCalling() || Choose(process.host, "messages to itself", "immediate", "delayed") == "immediate")
+	return peer == process.ID && (process.client.isCalling() || chooseDeliveryToItself() == immediate)
+}
+
+// needsOwnConnection keeps the program from reusing a connection that meets no faults.
+func needsOwnConnection() bool {
+	return process.client.isCalling() && chooseDeliveryToItself() == late
 }
 
 func (n *network) receive(from string, body json.RawMessage) {

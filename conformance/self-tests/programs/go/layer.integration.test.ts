@@ -174,15 +174,33 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
     });
 
     describe('that lead to itself', () => {
-      const DELAYED = { chosen: { 'messages to itself': 'delayed' } };
+      const DELAYED = { chosen: { 'messages to itself': 'late' } };
+      const DELAYED_IN_OLD_SCHEDULE = { chosen: { 'messages to itself': 'delayed' } };
 
       test.each([
         ['by default', undefined, false],
         ['in a run that delays them', DELAYED, true],
+        ['in a schedule of 0.10.0 that delays them', DELAYED_IN_OLD_SCHEDULE, true],
       ])('gets its answer %s', async (_, settings, usesNetwork) => {
         const { n1, sent } = await Network.start(probe, 1, settings);
         const lines = await n1.type('echo-after 0s', 'dial n1:8500', 'ask hello');
         expect([lines.at(-1), sent.length > 0]).toEqual(['re: hello', usesNetwork]);
+      });
+
+      test("shares no HTTP connection with the adapter's requests", async () => {
+        const { n1, sent } = await Network.start(probe, 1, DELAYED);
+        await n1.type('serve-http :8500', 'client http');
+        expect(sent).toEqual([]);
+        expect(await n1.type('get http://n1:8500')).toEqual(['200']);
+        expect(sent.splice(0)).not.toEqual([]);
+        await n1.type('client http');
+        expect(sent).toEqual([]);
+      });
+
+      test('shares one in a schedule of 0.10.0, which has no step for the call', async () => {
+        const { n1, sent } = await Network.start(probe, 1, DELAYED_IN_OLD_SCHEDULE);
+        const lines = await n1.type('serve-http :8500', 'client http', 'get http://n1:8500');
+        expect([lines, sent]).toEqual([['200'], []]);
       });
 
       test('dials its own listener at once, although messages are delayed', async () => {
@@ -433,6 +451,50 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       const draw = async (seed: number) => (await Network.start(probe, seed)).n1.type('draw');
       expect(await draw(1)).toEqual(await draw(1));
       expect(await draw(1)).not.toEqual(await draw(2));
+    });
+
+    test.each(['hash a', 'draw-from /dev/urandom', 'draw-from /dev/random'])(
+      'repeats with the seed: %s',
+      async (action) => {
+        const drawTwice = async (seed: number) =>
+          (await Network.start(probe, seed)).n1.type(action, action);
+        const first = await drawTwice(1);
+        expect(await drawTwice(1)).toEqual(first);
+        expect(new Set([...first, ...(await drawTwice(2))]).size).toBe(4);
+      },
+    );
+
+    test('hashes in a replay, which names its settings, as in the search', async () => {
+      const hash = async (settings: object) =>
+        (await Network.start(probe, 1, settings)).n1.type(
+          'echo-after 0s',
+          'hash-after-dial n1:8500',
+        );
+      const searched = await Promise.all([0, 1, 2, 3].map((seed) => hash({ seed })));
+      for (const choice of ['immediate', 'late'])
+        expect(searched).toContainEqual(await hash({ chosen: { 'messages to itself': choice } }));
+    });
+
+    test.each([
+      ['/dev/null', ['ok']],
+      ['/dev/stdout', ['logged', 'ok']],
+      ['/dev/fd/2', ['logged', 'ok']],
+      ['/proc/self/fd/1', ['logged', 'ok']],
+    ])('stores nothing by a log to %s', async (device, lines) => {
+      const { n1 } = await Network.start(probe);
+      expect(await n1.type(`log-to ${device}`)).toEqual(lines);
+      expect(await n1.type(`chmod ${device}`)).toEqual(['ok']);
+      const entries = readdirSync(n1.folder, { recursive: true, withFileTypes: true });
+      const files = entries.filter((entry) => entry.isFile()).map(({ name }) => name);
+      expect(files).toEqual(['copied.txt']);
+    });
+
+    test("has a dialer's local port and Control function obeyed", async () => {
+      const { n1 } = await connectToEcho();
+      expect(await n1.type('dial-from 9001', 'dial-with-veto 127.0.0.1:8500')).toEqual([
+        '9001',
+        'dial tcp 127.0.0.1:8500: no tcp4',
+      ]);
     });
 
     test('may hold a mutex while it waits', async () => {

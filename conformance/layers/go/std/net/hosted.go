@@ -29,25 +29,47 @@ var Hosted struct {
 	Open         func(ctx context.Context, network string, local, remote Addr, mayShare bool) (HostedSocket, error)
 	LookUp       func(host string) IP
 	NoteSpelling func(address string)
+
+	NeedsOwnConnection func() bool // whether the caller must not share one with the program
+}
+
+func init() {
+	Hosted.NeedsOwnConnection = func() bool { return false }
 }
 
 // HostedLimit serves the files that do not import package runtime.
 func HostedLimit(advice string) { runtime.Hosted.Limit(advice) }
 
-// openHosted does not run a Control function, and assumes that it would set SO_REUSEPORT.
-func openHosted(ctx context.Context, network string, family, kind int, local, remote sockaddr, hasControl bool) (*netFD, error) {
-	socket, err := Hosted.Open(ctx, network, local, remote, hasControl)
+type controlFunction = func(ctx context.Context, network, address string, raw syscall.RawConn) error
+
+// openHosted gives a Control function no descriptor, and assumes that it would set SO_REUSEPORT.
+func openHosted(ctx context.Context, network string, family, kind int, local, remote sockaddr, control controlFunction) (*netFD, error) {
+	fd := newHostedFD(network, family, kind)
+	if control != nil {
+		address := remote
+		if address == nil {
+			address = local
+		}
+		if err := control(ctx, fd.ctrlNetwork(), address.String(), newRawConn(fd)); err != nil {
+			return nil, err
+		}
+	}
+	socket, err := Hosted.Open(ctx, network, local, remote, control != nil)
 	if err != nil {
 		if err == ctx.Err() {
 			err = mapErr(err)
 		}
 		return nil, err
 	}
-	return newHostedFD(socket, network, family, kind), nil
+	return fd.attachHosted(socket), nil
 }
 
-func newHostedFD(socket HostedSocket, network string, family, kind int) *netFD {
-	fd := &netFD{pfd: poll.FD{Sysfd: -1, IsSimulated: true}, hosted: socket, net: network, family: family, sotype: kind}
+func newHostedFD(network string, family, kind int) *netFD {
+	return &netFD{pfd: poll.FD{Sysfd: -1, IsSimulated: true}, net: network, family: family, sotype: kind}
+}
+
+func (fd *netFD) attachHosted(socket HostedSocket) *netFD {
+	fd.hosted = socket
 	fd.laddr, fd.raddr = socket.Addresses()
 	fd.isConnected = fd.raddr != nil
 	return fd
@@ -58,7 +80,7 @@ func (fd *netFD) acceptHosted() (*netFD, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newHostedFD(socket, fd.net, fd.family, fd.sotype), nil
+	return newHostedFD(fd.net, fd.family, fd.sotype).attachHosted(socket), nil
 }
 
 func (fd *netFD) receiveHosted(buffer []byte) (int, netip.AddrPort, error) {

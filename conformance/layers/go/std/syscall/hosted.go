@@ -29,6 +29,15 @@ func IsHosted() bool { return runtime.IsHosted() }
 
 func HostedLimit(advice string) { runtime.Hosted.Limit(advice) }
 
+// IsScreen reports whether a path names standard output or error.
+func IsScreen(path string) bool {
+	switch path {
+	case "/dev/stdout", "/dev/stderr", "/dev/tty", "/dev/fd/1", "/dev/fd/2", "/proc/self/fd/1", "/proc/self/fd/2":
+		return true
+	}
+	return false
+}
+
 // A HostedCall is a system call that the program wants to make, through whichever package.
 type HostedCall struct {
 	Result, secondResult uintptr

@@ -5,7 +5,10 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"encoding/gob"
+	"encoding/hex"
 	"fmt"
+	"hash/maphash"
+	"io"
 	"log"
 	"maps"
 	"net"
@@ -46,6 +49,22 @@ var socketActions = map[string]func(string) any{
 		var err error
 		connection, err = net.Dial("tcp", address)
 		return outcome(err)
+	},
+	"dial-from": func(port string) any {
+		dialer := net.Dialer{LocalAddr: must(net.ResolveTCPAddr("tcp", ":"+port))}
+		return must(dialer.Dial("tcp", "n2:8500")).LocalAddr().(*net.TCPAddr).Port
+	},
+	"dial-with-veto": func(address string) any {
+		dialer := net.Dialer{Control: func(network, _ string, raw syscall.RawConn) error {
+			check(raw.Control(func(uintptr) {}))
+			return fmt.Errorf("no %s", network)
+		}}
+		_, err := dialer.Dial("tcp", address)
+		return fmt.Sprint(err)
+	},
+	"serve-http": func(address string) any {
+		go http.Serve(must(net.Listen("tcp", address)), http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+		return nil
 	},
 	"dial-unix": func(path string) any {
 		_, err := net.Dial("unix", path)
@@ -133,6 +152,11 @@ var fileActions = map[string]func(string) any{
 	"open-or-create": func(path string) any { return open(path, os.O_RDWR|os.O_CREATE) },
 	"create":         func(path string) any { return open(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC) },
 	"chmod":          func(path string) any { return outcome(os.Chmod(path, 0o600)) },
+	"log-to": func(path string) any {
+		file := must(os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644))
+		write(file, "logged\n")
+		return outcome(file.Close())
+	},
 	"age-after-write": func(path string) any {
 		file := must(os.Create(path))
 		time.Sleep(time.Minute)
@@ -187,6 +211,16 @@ var processActions = map[string]func(string) any{
 		return count
 	},
 	"draw": func(string) any { return rand.Text() },
+	"hash": func(text string) any { return maphash.String(maphash.MakeSeed(), text) },
+	"draw-from": func(device string) any {
+		data := make([]byte, 16)
+		must(io.ReadFull(must(os.Open(device)), data))
+		return hex.EncodeToString(data)
+	},
+	"hash-after-dial": func(address string) any {
+		must(net.Dial("tcp", address))
+		return actions["hash"]("")
+	},
 	"lacks-txt-record": func(name string) any {
 		_, err := net.LookupTXT(name)
 		failure, isDNSError := err.(*net.DNSError)
