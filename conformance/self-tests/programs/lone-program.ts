@@ -27,6 +27,8 @@ export abstract class LoneProgram {
   readonly uncaught: UncaughtErrors = new UncaughtErrors();
   /** Set it before `start`, and each entry of an answer's `lines` is collected with its text. */
   explains = false;
+  /** Set it before `start` to choose the run's settings. */
+  settings: object | undefined;
   readonly lines: [text: string, ...stack: string[]][] = [];
   loses: (message: Message) => boolean = () => false;
   protected abstract readonly probe: Probe | Promise<Probe>;
@@ -72,7 +74,7 @@ export abstract class LoneProgram {
     n1.timers.clear();
     return this.settle(
       'init',
-      { nodes: ['n1'], dir, seed, ...(this.explains && { explain: true }) },
+      { nodes: ['n1'], dir, seed, settings: this.settings, ...(this.explains && { explain: true }) },
       SETTLE_MS,
       late,
     );

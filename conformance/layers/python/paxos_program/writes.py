@@ -11,6 +11,7 @@ from io import FileIO
 from os import fstat, ftruncate, lseek, pwrite, write
 from typing import Any
 
+from . import console, devices
 from .descriptors import find_listed_file
 from .journal import MAX_DATA_BYTES, journal
 from .overlay import overlay
@@ -67,6 +68,8 @@ def _note_write(
 
 
 def _write_raw(file: FileIO, data: Any, /) -> int:
+    if file.fileno() in devices.screens:
+        return console.device_screen.write(bytes(data))
     return _note_write(file.fileno(), _write_file(file, data), data)
 
 
@@ -84,6 +87,8 @@ def _flush(mapping: mmap.mmap, /, *arguments: Any, **options: Any) -> None:
 
 
 def _write(fd: int, data: Any, /) -> int:
+    if fd in devices.screens:
+        return console.device_screen.write(bytes(data))
     return _note_write(fd, write(fd, data), data)
 
 

@@ -1,5 +1,6 @@
 // What a program and its adapter can rely on. ../probes compares the sockets with real ones.
 
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -63,10 +64,15 @@ describe.runIf(canRunPrograms)('a Python program', () => {
           'import secrets, uuid',
           'print(random.random(), random.Random().random(), secrets.token_hex(), sep="\\n")',
           'print(os.getpid(), uuid.uuid1(), uuid.uuid4(), sep="\\n")',
+          'for name in "uuid6", "uuid7", "uuid8": print(getattr(uuid, name, uuid.uuid4)())',
+          'import ssl',
+          'print(ssl.RAND_bytes(8), getattr(os, "getrandom", os.urandom)(8), sep="\\n")',
+          'print(open("/dev/urandom", "rb").read(8), open("/dev/random", "rb", 0).read(8), sep="\\n")',
+          'print(os.read(os.open("/dev/urandom", os.O_RDONLY), 8))',
         ),
       });
       const first = await node.start(1);
-      expect(first).toHaveLength(6);
+      expect(first).toHaveLength(14);
       for (const other of [await node.restart(), await node.start(2)])
         expect(other.filter((line) => first.includes(line))).toEqual([]);
       expect(await node.start(1)).toEqual(first);
@@ -76,11 +82,12 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       const printed = await outputOf(
         'from datetime import datetime',
         'clocks = [time.time, time.monotonic, lambda: datetime.now().timestamp()]',
+        'clocks += [time.process_time, time.thread_time, lambda: os.times().elapsed]',
         'before = [clock() for clock in clocks]',
         'time.sleep(7)',
         'print([round(clock() - start) for clock, start in zip(clocks, before)])',
       );
-      expect(printed).toEqual(['[7, 7, 7]']);
+      expect(printed).toEqual(['[7, 7, 7, 7, 7, 7]']);
     });
 
     test('every clock moves within a step', async () => {
@@ -221,6 +228,31 @@ describe.runIf(canRunPrograms)('a Python program', () => {
   });
 
   describe('files', () => {
+    test.each([
+      ['/dev/null', []],
+      ['/dev/urandom', []],
+      ['/dev/stdout', ['logged']],
+      ['/dev/./stderr', ['logged']],
+      ['/proc/self/fd/1', ['logged']],
+    ])('a log to %s stores nothing, and only a screen shows it', async (device, shown) => {
+      const node = new LoneNode({
+        main: lines(
+          'import logging, pathlib',
+          `pathlib.Path("${device}").touch()`,
+          `logging.basicConfig(filename="${device}", format="%(message)s")`,
+          'logging.error("logged")',
+        ),
+        start: lines('node.on_print = node.decided', 'node.run("main.py")'),
+      });
+      expect(await node.start()).toEqual(shown);
+      expect(node.events).toEqual(shown.map((value) => ({ kind: 'decided', value })));
+      const entries = readdirSync(join(node.folder, 'disk-1'), {
+        recursive: true,
+        withFileTypes: true,
+      });
+      expect(entries.filter((entry) => entry.isFile())).toEqual([]);
+    });
+
     const FILES = { 'peers.txt': 'peers', 'data/old.txt': 'old', '../outside.txt': 'outside' };
 
     function contentsOf({ folder }: LoneNode): object {
@@ -316,12 +348,23 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       ['import _socket; _socket.getaddrinfo("127.0.0.1", 1)', 'a real socket'],
       ['import select; select.select([os.pipe()[0]], [], [])', 'waiting for a pipe'],
       ['import signal; signal.alarm(1)', 'alarm signals'],
+      ['open("/dev/stdin").readline()', '/dev/stdin'],
+      ['socket.socketpair()[0].send(b"!", socket.MSG_OOB)', 'urgent data'],
       ['socket.create_connection(("localhost", 8007))', "the address ('127.0.0.1', 8007)"],
       ['for _ in iter(int, 1): pass', 'a thread that computes'],
     ])('%s ends with advice, although the program catches it', async (line, advice) => {
       const result = outputOf('try:', `    ${line}`, 'except BaseException: pass');
       await expect(result).rejects.toThrow(`a limit: The host cannot control ${advice}`);
       await expect(result).rejects.toThrow('main.py", line 3');
+    });
+
+    test.runIf(spawnSync('python3', ['-c', 'import concurrent.interpreters']).status === 0).each([
+      'from concurrent import interpreters; interpreters.create()',
+      'import concurrent.futures as f; f.InterpreterPoolExecutor().submit(int).result()',
+    ])('%s ends with advice', async (line) => {
+      await expect(outputOf(line)).rejects.toThrow(
+        'a limit: The host cannot control other interpreters',
+      );
     });
 
     test('a step that sends too much ends with advice', async () => {

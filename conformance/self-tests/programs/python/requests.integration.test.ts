@@ -30,6 +30,36 @@ async function startNode(main: string): Promise<LoneNode> {
 }
 
 describe.runIf(canRunPrograms)('a request to a Python node', () => {
+  test.each([
+    ['late', ['own', 're: own']],
+    ['immediate', []],
+  ])("leaves a connection on which the program's messages are %s", async (choice, texts) => {
+    const node = new LoneNode({
+      main: lines(
+        'listener, pool = socket.create_server(("", 8000)), []',
+        'def echo(peer):',
+        '    while True: peer.sendall(b"re: " + peer.recv(9))',
+        'threading.Thread(target=lambda: echo(listener.accept()[0])).start()',
+        'def call(text):',
+        '    if not pool: pool.append(socket.create_connection(("localhost", 8000)))',
+        '    pool[0].sendall(text.encode())',
+        '    print(pool[0].recv(99).decode())',
+        'call(input())',
+      ),
+      start: lines(
+        'program = node.run("main.py")',
+        'def on_request(value):',
+        '    program.globals["call"](value)',
+        '    program.type("own")',
+        'node.on_request = on_request',
+      ),
+    });
+    node.settings = { chosen: { 'reused connections to itself': choice } };
+    await node.start();
+    expect(await node.request('x', 0)).toEqual(['re: x', 're: own']);
+    expect(node.sent.map(({ text }) => text)).toEqual(texts);
+  });
+
   test('waits until the script of an earlier one has ended, and only the latest does', async () => {
     const node = new LoneNode({
       main: lines('print(sys.argv[1])', 'time.sleep(15)'),
