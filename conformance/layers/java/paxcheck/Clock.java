@@ -17,11 +17,14 @@ final class Clock {
   private static final long NANOS_PER_READING = 16;
   private static final long UPTIME_MS = 86_400_000;
 
+  final long startEpochMillis;
+
   private final Host host;
   private long readingCount;
 
   Clock(Host host) {
     this.host = host;
+    startEpochMillis = epochMillis();
   }
 
   void noteReading() {

@@ -26,6 +26,9 @@ final class Console {
   /** The printed lines that the adapter has yet to see. */
   final Deque<String> lines = new ArrayDeque<>();
 
+  /** Takes what the program writes to a name such as /dev/stdout. */
+  final PrintStream device = new PrintStream(new Screen(), true, UTF_8);
+
   String lastLine = "";
 
   private final Inbox typed = new Inbox(false);

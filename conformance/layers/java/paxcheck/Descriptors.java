@@ -6,6 +6,7 @@ import java.io.FileDescriptor;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.List;
 
 /** The private parts of the JDK's file descriptors. */
 final class Descriptors {
@@ -16,6 +17,7 @@ final class Descriptors {
   private static final VarHandle OF_CHANNEL;
   private static final VarHandle OF_ASYNCHRONOUS_CHANNEL;
   private static final MethodHandle SEEK;
+  private static final List<VarHandle> NAMES;
 
   static {
     try {
@@ -25,6 +27,12 @@ final class Descriptors {
       OF_CHANNEL = findField("sun.nio.ch.FileChannelImpl", "fd", FileDescriptor.class);
       OF_ASYNCHRONOUS_CHANNEL =
           findField("sun.nio.ch.AsynchronousFileChannelImpl", "fdObj", FileDescriptor.class);
+      NAMES =
+          List.of(
+              findField("java.io.FileInputStream", "path", String.class),
+              findField("java.io.FileOutputStream", "path", String.class),
+              findField("java.io.RandomAccessFile", "path", String.class),
+              findField("sun.nio.ch.FileChannelImpl", "path", String.class));
       var calls = lookInto("sun.nio.ch.UnixFileDispatcherImpl");
       SEEK =
           calls.findStatic(
@@ -59,6 +67,16 @@ final class Descriptors {
   static FileDescriptor of(Object channel) {
     boolean isOrdinary = OF_CHANNEL.coordinateTypes().getFirst().isInstance(channel);
     return (FileDescriptor) (isOrdinary ? OF_CHANNEL : OF_ASYNCHRONOUS_CHANNEL).get(channel);
+  }
+
+  /** Returns the name under which a stream or channel was opened, or null. */
+  static String nameOf(Object file) {
+    for (VarHandle name : NAMES) {
+      if (name.coordinateTypes().getFirst().isInstance(file)) {
+        return (String) name.get(file);
+      }
+    }
+    return null;
   }
 
   static long positionOf(FileDescriptor descriptor) {

@@ -22,11 +22,7 @@ import java.util.TreeSet;
 final class Disk {
   private static final Path PROJECT = Path.of("").toAbsolutePath();
   private static final List<Path> READ_DIRECTLY =
-      List.of(
-          Path.of(System.getProperty("java.home")),
-          Path.of("/dev"),
-          Path.of("/proc"),
-          Path.of("/sys"));
+      List.of(Path.of(System.getProperty("java.home")), Path.of("/proc"), Path.of("/sys"));
 
   interface Work<T> {
     T run() throws IOException;
@@ -68,7 +64,8 @@ final class Disk {
     }
     Runner.current.threads.stopIfOver();
     Path path = seenPathOf(name);
-    boolean isDirect = READ_DIRECTLY.stream().anyMatch(path::startsWith);
+    boolean isDirect =
+        Devices.isDevice(path.toString()) || READ_DIRECTLY.stream().anyMatch(path::startsWith);
     return (isDirect ? path : bypassing(() -> reveal(path))).toString();
   }
 

@@ -33,6 +33,9 @@ final class Failures {
 
   private static final int MAX_FRAMES = 20;
 
+  private static final String NATIVE_LIBRARY =
+      "a native library. Choose an implementation in plain Java for this test";
+
   /** The names of exceptions that say that bytes make no message. Many are IOExceptions. */
   private static final Pattern PARSE_ERRORS =
       Pattern.compile(
@@ -53,6 +56,10 @@ final class Failures {
   /** The exceptions by which a Scanner has reported the end of a connection, or its timeout. */
   private final Set<Throwable> lostInputs = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  /** The latest refusal of a native library, with its thread and step. */
+  private record Refusal(Error error, Threads.Fiber thread, long step) {}
+
+  private Refusal refusal;
   private Map<String, Object> fatal;
   private String uncaught;
   private boolean hasHadUncaught;
@@ -73,6 +80,30 @@ final class Failures {
     return new Error(what);
   }
 
+  /** Returns the error of a missing library, since the program may have a fallback. */
+  Error refuseLibrary() {
+    Console.notify("a native library is not loaded, as if it were missing.");
+    var error = new UnsatisfiedLinkError("paxcheck loads no native library");
+    refusal = new Refusal(error, runner.threads.running, runner.host.machine.stepCount);
+    return error;
+  }
+
+  /** A thread that fails right after a refusal probably has no fallback, whatever its error says. */
+  private void noteMissingFallback() {
+    if (!isFatal()
+        && refusal != null
+        && refusal.thread() == runner.threads.running
+        && refusal.step() == runner.host.machine.stepCount) {
+      fatal = describeLimit(NATIVE_LIBRARY, refusal.error().getStackTrace());
+    }
+  }
+
+  /** The JVM keeps only the text of the error with which an initializer has failed. */
+  private static boolean lacksLibrary(Throwable error) {
+    return error instanceof UnsatisfiedLinkError
+        || String.valueOf(error.getMessage()).contains(UnsatisfiedLinkError.class.getName());
+  }
+
   static Map<String, Object> describeLimit(String what, StackTraceElement[] stack) {
     String message = "The host cannot control " + what + "." + formatFrames(stack);
     return Json.object("message", message, "hostLimit", true);
@@ -85,6 +116,7 @@ final class Failures {
     }
     noteLimit(error);
     if (!isFatal() && !isExcused(error)) {
+      noteMissingFallback();
       // The adapter may miss what a dead thread never set.
       if (findOrigin(error) == Origin.ADAPTER && !hasHadUncaught) {
         blameAdapter(error);
@@ -105,6 +137,8 @@ final class Failures {
         fatal =
             describeLimit(
                 "a window. Let the adapter start the node without one", cause.getStackTrace());
+      } else if (lacksLibrary(cause)) {
+        fatal = describeLimit(NATIVE_LIBRARY, cause.getStackTrace());
       } else if (Initializers.isForeignFailure(cause)) {
         fatal =
             describeLimit(
@@ -230,6 +264,7 @@ final class Failures {
   void noteExit(int status) {
     Console.notify("the program has exited with " + status + ".");
     if (status != 0) {
+      noteMissingFallback();
       reportUncaught(
           "the program exits with status "
               + status

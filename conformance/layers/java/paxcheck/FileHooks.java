@@ -1,7 +1,11 @@
 package paxcheck;
 
 import java.io.File;
+import java.lang.ref.Reference;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.util.List;
 import paxcheck.Patcher.Filters;
 import paxcheck.Patcher.Replaces;
 
@@ -11,6 +15,7 @@ public final class FileHooks {
   private static final String CALLS = "sun.nio.fs.UnixNativeDispatcher";
   private static final String NIO = CALLS + ".";
   private static final String PROVIDER = "sun.nio.fs.UnixFileSystemProvider";
+  private static final String LOCKS = "sun.nio.ch.FileLockTable";
 
   private static final int RANDOM_ACCESS_READ_ONLY = 1;
   private static final int ACCESS_MODES = 3;
@@ -47,6 +52,13 @@ public final class FileHooks {
   }
 
   private static String opening(String name, boolean reads, boolean writes) {
+    if (Devices.isKeyboard(name)) {
+      throw Runner.current.failures.limit(name + ". Read from System.in instead");
+    }
+    // Standard output carries the answers, so DeviceHooks prints what goes to a screen.
+    if (Devices.isScreen(name) || (writes && Devices.isRandom(name))) {
+      return Devices.NULL;
+    }
     files().beforeOpening(name);
     if (reads) {
       disk().noteReading(name);
@@ -126,8 +138,9 @@ public final class FileHooks {
   public static Path opening(Path path, int flags) {
     int mode = flags & ACCESS_MODES;
     boolean mayExist = (flags & ONLY_IF_NEW) == 0;
-    opening(path.toString(), mayExist && mode != WRITE_ONLY, mayExist && mode != READ_ONLY);
-    return path;
+    String name = path.toString();
+    String real = opening(name, mayExist && mode != WRITE_ONLY, mayExist && mode != READ_ONLY);
+    return Devices.isDevice(name) ? Path.of(real) : path;
   }
 
   /** The link to an old file must look like the file. */
@@ -191,10 +204,18 @@ public final class FileHooks {
     }
   }
 
-  /** All nodes share one process, whose locks would conflict. */
-  @Replaces("sun.nio.ch.FileLockTable")
-  public static void add(Object table, Object lock) {}
+  @Filters(LOCKS + ".add")
+  public static FileLock locking(FileLock lock) {
+    Runner.current.statics.weaklyHeld.add(lock);
+    return lock;
+  }
 
-  @Replaces("sun.nio.ch.FileLockTable")
-  public static void remove(Object table, Object lock) {}
+  /** Separate programs would wait for each other, and must not get the error of a single one. */
+  @Replaces(LOCKS)
+  public static void checkList(Object table, List<Reference<FileLock>> held, long from, long size) {
+    boolean overlaps = held.stream().anyMatch(lock -> lock.get().overlaps(from, size));
+    if (overlaps && Runner.current.launcher.mainCount <= 1) {
+      throw new OverlappingFileLockException();
+    }
+  }
 }

@@ -10,6 +10,9 @@ final class Launcher {
   final List<Thread> shutdownHooks = new ArrayList<>();
   boolean hasExited;
 
+  /** How many programs the adapter has run in this start. */
+  int mainCount;
+
   private final Runner runner;
 
   /** True once `start` has run a main method, and until the last thread that is no daemon ends. */
@@ -34,6 +37,7 @@ final class Launcher {
     Method main = findMain(type);
     main.setAccessible(true);
     Object[] values = main.getParameterCount() == 0 ? new Object[0] : new Object[] {arguments};
+    mainCount++;
     endsWithThreads |= runner.threads.running.isStart;
     return () -> main.invoke(Modifier.isStatic(main.getModifiers()) ? null : create(type), values);
   }

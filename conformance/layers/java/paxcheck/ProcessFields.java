@@ -3,7 +3,7 @@ package paxcheck;
 import java.util.List;
 
 /**
- * The JDK's static fields that a program can set through a public call. Each start has its own
+ * The JDK's static fields that a program can change through a public call. Each start has its own
  * {@link Statics values}, as a process would. Mere caches stay shared. {@link Console} has the
  * standard streams and properties, and hooks keep the handlers for errors and for shutdown.
  */
@@ -39,6 +39,7 @@ record ProcessFields(String owner, List<String> names) {
           of("javax.net.ssl.HttpsURLConnection", "defaultSSLSocketFactory"),
           of("javax.net.ssl.SSLContext", "defaultContext"),
           of("javax.security.auth.login.Configuration", "configuration"),
+          of("sun.nio.ch.FileLockTable", "lockMap"),
           of("sun.security.jca.Providers", "providerList"));
 
   private static ProcessFields of(String owner, String... names) {

@@ -16,8 +16,8 @@ final class Statics {
   private static final List<VarHandle> FIELDS = new ArrayList<>();
   private static final List<Object> FIRST_VALUES = new ArrayList<>();
 
-  /** The JDK holds these weakly, and the collector would drop one at a time that never repeats. */
-  final List<Logger> loggers = new ArrayList<>();
+  /** Loggers and locks on files, which the collector would drop at a time that never repeats. */
+  final List<Object> weaklyHeld = new ArrayList<>();
 
   private Object[] values;
 

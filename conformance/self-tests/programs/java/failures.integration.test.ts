@@ -191,6 +191,36 @@ const LIMITS: [string, Case, RegExp][] = [
   ],
   ['its own sockets', { main: 'Socket.setSocketImplFactory(() -> null);' }, /own implementation/],
   ['a native library', { main: 'System.loadLibrary("missing");' }, /a native library/],
+  [
+    'a native library that a class needs, although its first error is caught',
+    {
+      members: 'static class Codec { static { System.loadLibrary("missing"); } }',
+      main: 'try { new Codec(); } catch (LinkageError error) {} pause(5); new Codec();',
+    },
+    /a native library/,
+  ],
+  [
+    'an exit for lack of a native library',
+    { main: 'try { System.loadLibrary("missing"); } catch (LinkageError e) { System.exit(1); }' },
+    /a native library/,
+  ],
+  [
+    'a native method',
+    { members: 'static native void compress();', main: 'compress();' },
+    /a native library/,
+  ],
+  ['standard input as a file', { main: 'new FileReader("/dev/stdin");' }, /System\.in/],
+  [
+    'a second listener on a shared port',
+    {
+      main: `for (int i = 0; i < 2; i++) {
+        var server = new ServerSocket();
+        server.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+        server.bind(new InetSocketAddress(port));
+      }`,
+    },
+    /two listeners on the port 8000/,
+  ],
   ['a link', { main: 'Files.createSymbolicLink(Path.of("a"), Path.of("b"));' }, /a link/],
   [
     'an unknown address',

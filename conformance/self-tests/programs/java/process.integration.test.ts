@@ -249,6 +249,44 @@ const HABITS: Record<string, Habit> = {
     mistake: 'datagrams.getLocalSocketAddress().toString();',
     error: /NullPointerException/,
   },
+  'a lock on a file': {
+    members: `
+      static java.nio.channels.FileChannel open() throws IOException {
+        return new RandomAccessFile("lock", "rw").getChannel();
+      }`,
+    main: `
+      var first = open().lock();
+      attempt(open()::tryLock);
+      first.channel().close();
+      var second = open().tryLock();
+      print(first.isValid(), second.isValid());`,
+    mistake: 'open().lock(); second.release();',
+    error: /OverlappingFileLockException/,
+  },
+  'its process id': {
+    main: `
+      var own = ProcessHandle.current();
+      var runtime = java.lang.management.ManagementFactory.getRuntimeMXBean();
+      print(runtime.getPid() == own.pid(), runtime.getName().startsWith(own + "@"));
+      print(ProcessHandle.of(own.pid()).orElseThrow().equals(own), own.isAlive());
+      print(Math.abs(System.currentTimeMillis() - runtime.getStartTime() - runtime.getUptime()) < 5000);`,
+    mistake: 'ProcessHandle.of(9_999_999).orElseThrow();',
+    error: /NoSuchElementException/,
+  },
+  "a connection from its listener's port": {
+    main: `
+      var server = new ServerSocket();
+      server.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      server.bind(new InetSocketAddress(LOOPBACK, port));
+      var peer = new ServerSocket(0, 0, LOOPBACK);
+      var socket = new Socket();
+      socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      socket.bind(server.getLocalSocketAddress());
+      socket.connect(peer.getLocalSocketAddress());
+      print(peer.accept().getPort() == port);`,
+    mistake: 'new Socket(LOOPBACK, peer.getLocalPort(), LOOPBACK, port);',
+    error: /BindException/,
+  },
   'hundreds of open sockets': {
     main: `
       var sockets = new ArrayList<DatagramSocket>();
@@ -331,6 +369,78 @@ const WATCHED: Case = {
 };
 const READS_CLOCK: Case = { main: 'print(System.nanoTime());' };
 
+const FALLS_BACK: Case = {
+  members: `
+    static class Codec {
+      static String kind = "native";
+      static { try { System.loadLibrary("missing"); } catch (UnsatisfiedLinkError error) { kind = "plain"; } }
+    }`,
+  main: 'print(Codec.kind); pause(5); Integer.parseInt(Codec.kind);',
+};
+
+const DRAWS: Case = {
+  main: `
+    print(new SplittableRandom().nextLong());
+    print(java.util.random.RandomGenerator.getDefault().nextLong());
+    java.util.random.RandomGeneratorFactory.all().map(factory -> factory.name()).sorted()
+        .forEach(name -> print(name, java.util.random.RandomGenerator.of(name).nextLong()));
+    print(StrictMath.random());
+    print(Arrays.toString(java.security.SecureRandom.getSeed(8)));
+    byte[] bytes = new byte[8];
+    var parameters = java.security.DrbgParameters.nextBytes(128, false, null);
+    java.security.SecureRandom.getInstance("DRBG").nextBytes(bytes, parameters);
+    print(Arrays.toString(bytes));
+    print(new DataInputStream(new FileInputStream("/dev/./urandom")).readLong());
+    print(new RandomAccessFile("/dev/random", "r").readLong());
+    print(Arrays.toString(Files.newInputStream(Path.of("/dev/urandom")).readNBytes(8)));
+    var device = new FileInputStream("/dev/urandom");
+    print(device.read(), device.read(), device.read(), device.read());
+    print(ProcessHandle.current().pid());
+    print(java.lang.management.ManagementFactory.getRuntimeMXBean().getName());`,
+};
+
+const READS_OTHER_CLOCKS: Case = {
+  main: `
+    var runtime = java.lang.management.ManagementFactory.getRuntimeMXBean();
+    print(InstantSource.system().instant(), InstantSource.system().millis());
+    print(runtime.getStartTime(), runtime.getUptime(), ProcessHandle.current().info().startInstant());`,
+};
+
+const LOGS_TO_DEVICE: Case = {
+  before: 'node.onPrint = node::decided;',
+  main: `
+    try (var log = new FileWriter(args[1], true)) { log.write("stream\\n"); }
+    Files.writeString(Path.of(args[1]), "channel\\n");
+    new File(args[1]).setLastModified(0);`,
+};
+
+const SHARES_MEMORY: Case = {
+  main: `
+    var file = Path.of("/dev/shm/paxcheck-state");
+    print(Files.exists(file));
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "vote");`,
+};
+
+/** The adapter and then the program call a server that keeps its connections open. */
+const CALLS_ITSELF: Case = {
+  members: `
+    static void call(String path) throws IOException {
+      System.setProperty("http.keepAlive", "true");
+      try (var body = URI.create("http://localhost:8000/" + path).toURL().openStream()) { body.readAllBytes(); }
+    }
+    static void serve(Socket peer) throws IOException {
+      for (var lines = new Scanner(peer.getInputStream()); lines.hasNextLine(); )
+        if (lines.nextLine().isEmpty())
+          peer.getOutputStream().write("HTTP/1.1 200 OK\\r\\nContent-Length: 1\\r\\n\\r\\nx".getBytes());
+    }`,
+  before: `
+    var server = new ServerSocket(8000);
+    spawn(() -> { while (true) { var peer = server.accept(); spawn(() -> serve(peer)); } });
+    call("adapter");`,
+  main: 'call("program");',
+};
+
 /** The JDK reads the files of MIME types as it initializes this class. */
 const INITIALIZES_AT_END: Case = {
   main: `
@@ -352,6 +462,7 @@ describe.skipIf(!canRunJava)('a start of a Java node', () => {
     ...TWINS.values(),
     ...Object.values(LAUNCHED),
     ...[CLOSES_AT_EXIT, LEAVES_NOTHING, WATCHED, READS_CLOCK, INITIALIZES_AT_END, BREAKS_JDK],
+    ...[FALLS_BACK, DRAWS, READS_OTHER_CLOCKS, LOGS_TO_DEVICE, SHARES_MEMORY, CALLS_ITSELF],
   ]);
 
   describe.each(Object.entries(HABITS))('with %s', (_, habit) => {
@@ -414,6 +525,66 @@ describe.skipIf(!canRunJava)('a start of a Java node', () => {
     const [first] = await node.runMain(0);
     await node.restart();
     expect(Number((await node.runMain(0))[0])).toBeGreaterThan(Number(first));
+  });
+
+  test('goes on without a native library, and is blamed for a later mistake', async () => {
+    const node = await cases.start(FALLS_BACK);
+    expect(await node.runMain(0)).toEqual([expect.stringContaining('is not loaded'), 'plain']);
+    expect(node.uncaught.take()).toEqual([]);
+    await node.wait(100);
+    expect(node.uncaught.take()).toEqual([expect.stringMatching(/NumberFormatException/)]);
+  });
+
+  test('may run two programs that lock one file', async () => {
+    const node = await cases.start(HABITS['a lock on a file']!);
+    await node.runMain();
+    expect(await node.runMain()).toEqual(['ok', 'false true']);
+  });
+
+  test('draws the same with the same seed, but not with another or after a restart', async () => {
+    const node = await cases.start(DRAWS);
+    const first = await node.runMain(0);
+    expect(node.uncaught.take()).toEqual([]);
+    await node.restart();
+    const restarted = await node.runMain(0);
+    await node.start(2);
+    const others = [...restarted, ...(await node.runMain(0))];
+    expect(others.filter((line) => first.includes(line))).toEqual([]);
+    await node.start(1);
+    expect(await node.runMain(0)).toEqual(first);
+  });
+
+  test('reads no real time from any clock', async () => {
+    const read = async () => (await cases.start(READS_OTHER_CLOCKS)).runMain(0);
+    const first = await read();
+    expect(first).toEqual([expect.stringMatching(/^2023-/), expect.stringMatching(/\[2023-/)]);
+    expect(await read()).toEqual(first);
+  });
+
+  test.each([
+    ['/dev/null', []],
+    ['/dev/urandom', []],
+    ['/dev/stdout', ['stream', 'channel']],
+    ['/dev/stderr', ['stream', 'channel']],
+    ['/proc/self/fd/1', ['stream', 'channel']],
+  ])('may log to %s', async (device, shown) => {
+    const node = await cases.start(LOGS_TO_DEVICE);
+    expect(await node.runMain(0, [device])).toEqual(shown);
+    expect(node.events).toEqual(shown.map((value) => ({ kind: 'decided', value })));
+  });
+
+  test('has its own files in /dev/shm', async () => {
+    const node = await cases.start(SHARES_MEMORY);
+    expect([await node.runMain(0), await node.runMain(0)]).toEqual([['false'], ['true']]);
+    expect(await (await cases.start(SHARES_MEMORY)).runMain(0)).toEqual(['false']);
+  });
+
+  test("does not reuse the adapter's HTTP connection", async () => {
+    cases.endJvm();
+    const node = await cases.start(CALLS_ITSELF);
+    await node.runMain(0);
+    const requests = node.sent.map(({ text }) => text).filter((text) => text.includes('GET'));
+    expect(requests).toEqual([expect.stringContaining('/program')]);
   });
 
   test('finds a class whole that the JDK initialized as an earlier run ended', async () => {
