@@ -88,7 +88,9 @@ final class Failures {
     return error;
   }
 
-  /** A thread that fails right after a refusal probably has no fallback, whatever its error says. */
+  /**
+   * A thread that fails right after a refusal probably has no fallback, whatever its error says.
+   */
   private void noteMissingFallback() {
     if (!isFatal()
         && refusal != null
