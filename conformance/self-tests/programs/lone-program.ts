@@ -74,7 +74,13 @@ export abstract class LoneProgram {
     n1.timers.clear();
     return this.settle(
       'init',
-      { nodes: ['n1'], dir, seed, settings: this.settings, ...(this.explains && { explain: true }) },
+      {
+        nodes: ['n1'],
+        dir,
+        seed,
+        settings: this.settings,
+        ...(this.explains && { explain: true }),
+      },
       SETTLE_MS,
       late,
     );

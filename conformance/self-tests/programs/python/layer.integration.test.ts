@@ -358,10 +358,12 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       await expect(result).rejects.toThrow('main.py", line 3');
     });
 
-    test.runIf(spawnSync('python3', ['-c', 'import concurrent.interpreters']).status === 0).each([
-      'from concurrent import interpreters; interpreters.create()',
-      'import concurrent.futures as f; f.InterpreterPoolExecutor().submit(int).result()',
-    ])('%s ends with advice', async (line) => {
+    test
+      .runIf(spawnSync('python3', ['-c', 'import concurrent.interpreters']).status === 0)
+      .each([
+        'from concurrent import interpreters; interpreters.create()',
+        'import concurrent.futures as f; f.InterpreterPoolExecutor().submit(int).result()',
+      ])('%s ends with advice', async (line) => {
       await expect(outputOf(line)).rejects.toThrow(
         'a limit: The host cannot control other interpreters',
       );
