@@ -1,0 +1,34 @@
+/**
+ * The schedules with which tests replay a bug. A stored schedule survives a change to the search.
+ * After a change to its subject, `npm run record` repeats the search that its test names.
+ */
+
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readSchedule, serializeSchedule } from '../schedule/schedule-file.js';
+import type { Schedule } from '../schedule/schedule.js';
+
+const FOLDER = join(import.meta.dirname, '../../conformance/self-tests/schedules');
+
+/** Returns the text of a failing schedule's file, or the schedule itself. */
+type Search = () => string | Schedule | Promise<string | Schedule>;
+
+/** Returns the schedule's path. Give the test the tag `replays`, by which the script finds it. */
+export async function storedScheduleFile(name: string, search: Search): Promise<string> {
+  const file = join(FOLDER, `${name}.json`);
+  if (process.env.PAXCHECK_RECORDS === 'true') {
+    const found = await search();
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, typeof found === 'string' ? found : serializeSchedule(found));
+  }
+  if (!existsSync(file))
+    throw new Error(`There is no schedule ${name}. Run "npm run record -- TEST_FILE".`);
+  return file;
+}
+
+/** The same, for a test that replays the schedule in its own process. */
+export async function storedSchedule(name: string, search: Search): Promise<Schedule> {
+  const schedule = readSchedule(readFileSync(await storedScheduleFile(name, search), 'utf8'));
+  if (typeof schedule === 'string') throw new Error(`Cannot replay ${name}: ${schedule}`);
+  return schedule;
+}
