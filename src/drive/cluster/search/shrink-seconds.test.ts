@@ -136,6 +136,12 @@ test('the shrinking that tells whether a failure is known keeps its runs', async
   expect(failure!.shrinking!.runs).toBeGreaterThan(0);
 });
 
+test('that shrinking goes on until the time limit, before which the test could still pass', async () => {
+  const options = { knownFailures: ['promise-kept'], isLate: (timeShare = 1) => timeShare < 1 };
+  const { triage } = await examine([['breaks-promise', 'disagrees']], options, 0);
+  expect(triage.reportedFailures[0]!.shrinking!.runs).toBeGreaterThan(0);
+});
+
 test.each([
   [undefined, 'shrink-seconds'],
   [Infinity, undefined],
