@@ -138,6 +138,19 @@ describe('with a time limit', () => {
     expect(report.summary).toBe('time ran out before the last checks that a pass needs');
   });
 
+  test.each([{ run: 5 }, { runs: 0 }])(
+    'a test with %j gets no estimate from runs',
+    async (given) => {
+      const { next } = await search({}, { ...given, isLate: () => true });
+      expect(next).toContain('Raise or omit --max-seconds.');
+    },
+  );
+
+  test('a single run is not continued with the whole search', async () => {
+    const report = await search({}, { run: 5, isLate: () => true });
+    expect(describeClusterReport(report).join('\n')).not.toContain('Continue:');
+  });
+
   test('a smaller number of runs passes only if it is completed', { tags: 'long' }, async () => {
     const bounds = { runs: 100, schedules: 0 };
     expect((await search({ runMs: 1000 }, { ...bounds, maxSeconds: 200 })).verdict).toBe(
