@@ -3,7 +3,7 @@
 Split the simulated runs of a cluster test, or the traces in a folder, into shards:
 
     spark-submit paxcheck_spark.py --out results --shards 64 \\
-        drive --role cluster --random-runs 1000000 --max-seconds 3600 -- ./my-node
+        drive --role cluster --random-runs 1000000 -- ./my-node
     spark-submit paxcheck_spark.py --out results --shards 64 check /logs/traces
 
 Check one folder of log files per task:

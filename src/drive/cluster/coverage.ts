@@ -476,7 +476,7 @@ const RUNS_PER_EVIDENCE_RUN = 20;
 /**
  * Says why a search reached too little to pass, or returns null. Short schedules cannot make up for
  * a simulation in which nothing happens. A small number of runs is the user's choice and lowers the
- * requirement; a time limit that cuts the search short does not.
+ * requirement.
  */
 export function missingEvidence(reached: ClusterCoverage): string | null {
   const { runs, evidenceRuns, simulatedRuns, simulatedEvidenceRuns } = reached;
