@@ -113,7 +113,10 @@ export async function runLongLogs(
       const moves =
         scripts[logIndex] ??
         generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
-      const outcome = await runLogSchedule(subject, moves);
+      let outcome = await runLogSchedule(subject, moves);
+      // A busy machine causes timeouts too, so only one that recurs shows a limit on the length.
+      if (hasTimedOutInNewSlot(subject, outcome, highestVotedSlot))
+        outcome = await runLogSchedule(subject, moves);
       const { violation } = outcome;
       highestVotedSlot = Math.max(highestVotedSlot, outcome.highestVotedSlot);
       if (violation === undefined && outcome.failure !== undefined) {
@@ -141,16 +144,38 @@ export async function runLongLogs(
 
 const reasonOf = ({ error }: InputFailure): string => error.message.split('\n')[0]!;
 
+const lastRequestOf = ({ inputs }: InputFailure) =>
+  inputs.filter((sent) => sent.kind !== 'persist').at(-1)!;
+
+function failsInNewSlot(
+  subject: AcceptorSubject,
+  failure: InputFailure,
+  highestVotedSlot: number,
+): boolean {
+  const input = lastRequestOf(failure);
+  if (input.kind === 'restart') return false;
+  const slot = input.kind === 'prepare' ? (input.from ?? 0) : slotOf(subject.tokens, input.value);
+  return slot > highestVotedSlot;
+}
+
+const hasTimedOutInNewSlot = (
+  subject: AcceptorSubject,
+  { violation, failure, highestVotedSlot }: LogOutcome,
+  earlierHighestSlot: number,
+): boolean =>
+  violation === undefined &&
+  failure?.error.code === 'ADAPTER_TIMEOUT' &&
+  failsInNewSlot(subject, failure, Math.max(highestVotedSlot, earlierHighestSlot));
+
 /** An acceptor may limit the length of its log, and refuse a ballot or value altogether. */
 async function isRefusal(
   subject: AcceptorSubject,
-  { inputs }: InputFailure,
+  failure: InputFailure,
   highestVotedSlot: number,
 ): Promise<boolean> {
-  const input = inputs.filter((sent) => sent.kind !== 'persist').at(-1)!;
+  if (failsInNewSlot(subject, failure, highestVotedSlot)) return true;
+  const input = lastRequestOf(failure);
   if (input.kind === 'restart') return false;
-  const slot = input.kind === 'prepare' ? (input.from ?? 0) : slotOf(subject.tokens, input.value);
-  if (slot > highestVotedSlot) return true;
   const ballot = 'ballot' in input ? input.ballot : 1;
   if (input.kind === 'prepare')
     return (await findFailure(subject, [{ kind: 'prepare', ballot }])) !== undefined;

@@ -58,24 +58,33 @@ test('an error after it has sent one is a failure', async () => {
   await expect(drive('after')).rejects.toMatchObject({ hint: expect.stringContaining('2^31') });
 });
 
+/** The leader's first errors stand in for timeouts, so that a test needs no clock. */
+function turnErrorsIntoTimeouts(count: number): void {
+  let remaining = count;
+  const play = Reflect.get(CasePlayer.prototype, 'play');
+  const spy = vi.spyOn(CasePlayer.prototype, 'play').mockImplementation(function (
+    this: CasePlayer,
+  ) {
+    return play.call(this).catch((error: unknown) => {
+      throw remaining-- > 0 ? new DriverError('ADAPTER_TIMEOUT', 'no answer') : error;
+    });
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
 test(
   'a timeout after it has sent one only leaves high ballots untested',
   { tags: 'long' },
   async () => {
-    // The leader's error stands in for a timeout, so that the test needs no clock.
-    const play = Reflect.get(CasePlayer.prototype, 'play');
-    const spy = vi.spyOn(CasePlayer.prototype, 'play').mockImplementation(function (
-      this: CasePlayer,
-    ) {
-      return play.call(this).catch(() => {
-        throw new DriverError('ADAPTER_TIMEOUT', 'no answer');
-      });
-    });
-    onTestFinished(() => spy.mockRestore());
-
+    turnErrorsIntoTimeouts(Infinity);
     expect(await drive('after')).toMatchObject({
       verdict: 'conforms',
       notChecked: expect.arrayContaining([expect.stringMatching(/^competing ballots.*timed out/)]),
     });
   },
 );
+
+test('a timeout that does not recur hides no failure', { tags: 'long' }, async () => {
+  turnErrorsIntoTimeouts(1);
+  await expect(drive('after')).rejects.toMatchObject({ hint: expect.stringContaining('2^31') });
+});

@@ -350,6 +350,7 @@ export class LeaderSuite {
   private async toleratingHighBallots(
     reach: number,
     play: (visit: (state: LeaderState) => void) => Promise<void>,
+    hasTimedOut = false,
   ): Promise<void> {
     let scenario: Scenario = [];
     try {
@@ -366,6 +367,8 @@ export class LeaderSuite {
         throw error;
       }
       await this.run.subject.restartAfterFailure();
+      // A busy machine causes timeouts too, so only one that recurs excuses these ballots.
+      if (isTimeout && !hasTimedOut) return this.toleratingHighBallots(reach, play, true);
       this.lowestFailedReach = reach;
       const reason = isTimeout
         ? 'the leader timed out (if it counts up to its next ballot, compute the ballot directly)'
