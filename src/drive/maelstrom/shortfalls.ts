@@ -29,8 +29,8 @@ function describeMissedSize({ settings, rounds }: Run): string | undefined {
   );
   if (size === undefined) return undefined;
   return (
-    `No operation succeeded with ${size} nodes. If their first election is slow, raise ` +
-    '--time-limit. If they do not support that size, set --node-count.'
+    `No operation succeeded with ${size} nodes. If they do not support that size, set ` +
+    '--node-count. Otherwise shorten their first election, or test on a less busy machine.'
   );
 }
 
@@ -51,7 +51,7 @@ function describeMissedRequests({ settings, counts }: Run): string | undefined {
   const reachedRate = Number(((rate * sent) / planned).toPrecision(2));
   return (
     `Only ${count(sent)} of the ${plural(planned, 'planned request')} were sent, and a pass needs ` +
-    'half of them. The machine is busy, or the nodes answer too slowly. To send them all at that ' +
-    `speed, use --rate ${reachedRate} --time-limit ${Math.ceil(planned / reachedRate)}.`
+    'half of them. A busy machine, slow nodes, --latency or --concurrency can hold them back. ' +
+    `To send them all at that speed, use --rate ${reachedRate} --time-limit ${Math.ceil(planned / reachedRate)}.`
   );
 }

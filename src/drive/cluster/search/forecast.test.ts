@@ -68,7 +68,7 @@ test('the advice counts the runs of all shards, and the time of both suites', ()
   const { forecast, simulate } = startForecast({ runs: 2400, shard: { number: 1, shardCount: 4 } });
   forecast.suiteCount = 2;
   simulate(50, 1);
-  expect(forecast.adviseOnTimeLimit()).toMatch(/about 20 minutes\. With --random-runs 240, /);
+  expect(forecast.adviseOnTimeLimit()).toMatch(/about 20 minutes, .* With --random-runs 240, /);
 });
 
 test.each([

@@ -83,7 +83,8 @@ export class Forecast {
   /** Says what to do about a test that its time limit has ended. */
   adviseOnTimeLimit(): string {
     return (
-      `Raise or omit --max-seconds: the whole test takes about ${describeDuration(this.totalSeconds)}. ` +
+      `The whole test takes about ${describeDuration(this.totalSeconds)}, so omit --max-seconds ` +
+      'or raise it well above that. ' +
       this.adviseShorterTest()
     );
   }
