@@ -56,7 +56,8 @@ public final class FileHooks {
       throw Runner.current.failures.limit(name + ". Read from System.in instead");
     }
     // Standard output carries the answers, so DeviceHooks prints what goes to a screen.
-    if (Devices.isScreen(name) || (writes && Devices.isRandom(name))) {
+    if (Devices.isScreen(name)
+        || (writes && (Devices.isRandom(name) || disk().isLinkToDevice(name)))) {
       return Devices.NULL;
     }
     files().beforeOpening(name);
@@ -140,7 +141,7 @@ public final class FileHooks {
     boolean mayExist = (flags & ONLY_IF_NEW) == 0;
     String name = path.toString();
     String real = opening(name, mayExist && mode != WRITE_ONLY, mayExist && mode != READ_ONLY);
-    return Devices.isDevice(name) ? Path.of(real) : path;
+    return Devices.isDevice(real) ? Path.of(real) : path;
   }
 
   /** The link to an old file must look like the file. */

@@ -1,5 +1,7 @@
 // All starts share one JVM, but each must look like a process of its own.
 
+import { readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Case, Cases } from './cases.js';
 import { canRunJava } from './jdk.js';
@@ -414,6 +416,12 @@ const LOGS_TO_DEVICE: Case = {
     new File(args[1]).setLastModified(0);`,
 };
 
+const LOGS_TO_LINK: Case = {
+  main: `
+    try (var log = new FileWriter(args[1], true)) { log.write("stream\\n"); }
+    Files.writeString(Path.of(args[1]), "channel\\n");`,
+};
+
 const SHARES_MEMORY: Case = {
   main: `
     var file = Path.of("/dev/shm/paxcheck-state");
@@ -462,7 +470,15 @@ describe.skipIf(!canRunJava)('a start of a Java node', () => {
     ...TWINS.values(),
     ...Object.values(LAUNCHED),
     ...[CLOSES_AT_EXIT, LEAVES_NOTHING, WATCHED, READS_CLOCK, INITIALIZES_AT_END, BREAKS_JDK],
-    ...[FALLS_BACK, DRAWS, READS_OTHER_CLOCKS, LOGS_TO_DEVICE, SHARES_MEMORY, CALLS_ITSELF],
+    ...[
+      FALLS_BACK,
+      DRAWS,
+      READS_OTHER_CLOCKS,
+      LOGS_TO_DEVICE,
+      LOGS_TO_LINK,
+      SHARES_MEMORY,
+      CALLS_ITSELF,
+    ],
   ]);
 
   describe.each(Object.entries(HABITS))('with %s', (_, habit) => {
@@ -571,6 +587,15 @@ describe.skipIf(!canRunJava)('a start of a Java node', () => {
     const node = await cases.start(LOGS_TO_DEVICE);
     expect(await node.runMain(0, [device])).toEqual(shown);
     expect(node.events).toEqual(shown.map((value) => ({ kind: 'decided', value })));
+  });
+
+  test.each(['null', 'stdout'])('stores nothing in a link to /dev/%s', async (device) => {
+    const name = `${device}.log`;
+    symlinkSync(`/dev/${device}`, join(cases.folder, name));
+    const node = await cases.start(LOGS_TO_LINK);
+    expect(await node.runMain(0, [join(cases.folder, name)])).toEqual([]);
+    const entries = readdirSync(cases.folder, { recursive: true, withFileTypes: true });
+    expect(entries.filter((entry) => entry.name === name && entry.isFile())).toEqual([]);
   });
 
   test('has its own files in /dev/shm', async () => {

@@ -1,7 +1,7 @@
 // What a program and its adapter can rely on. ../probes compares the sockets with real ones.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
@@ -251,6 +251,19 @@ describe.runIf(canRunPrograms)('a Python program', () => {
         withFileTypes: true,
       });
       expect(entries.filter((entry) => entry.isFile())).toEqual([]);
+    });
+
+    test.each([
+      ['/dev/null', []],
+      ['/dev/stdout', ['logged']],
+    ])('a log file that links to %s stores nothing', async (device, shown) => {
+      const node = new LoneNode({ main: 'print("logged", file=open("app.log", "a"), flush=True)' });
+      symlinkSync(device, join(node.project, 'sink'));
+      symlinkSync('sink', join(node.project, 'app.log'));
+      expect(await node.start()).toEqual(shown);
+      expect(readdirSync(join(node.folder, 'disk-1'), { recursive: true })).not.toContainEqual(
+        expect.stringContaining('app.log'),
+      );
     });
 
     const FILES = { 'peers.txt': 'peers', 'data/old.txt': 'old', '../outside.txt': 'outside' };
