@@ -1,6 +1,7 @@
 /** Joins the nodes' runners with the JavaScript host, which speaks the driver protocol. */
 
 import type { Program } from '../../../src/program.js';
+import { POOLS } from '../../../src/schedule/pools.js';
 import type { StepFaults } from '../../../src/trace/wire/wire.js';
 import type {
   Command,
@@ -17,6 +18,7 @@ export class Cluster implements Layer {
   private readonly runners = new Map<string, Runner>();
   private running: Runner | undefined;
   private explains = false;
+  private sharesPools = false;
 
   constructor(
     private readonly adapter: string,
@@ -28,9 +30,8 @@ export class Cluster implements Layer {
     earlier?.crash();
     // Each run has new data folders.
     const isRestart = earlier?.start.machine.dir === host.dir;
-    const runner = new Runner(
-      new Start(host, isRestart ? earlier.start.machine : new Machine(host.dir), this.explains),
-    );
+    const machine = isRestart ? earlier.start.machine : new Machine(host.dir);
+    const runner = new Runner(new Start(host, machine, this.explains, this.sharesPools));
     this.runners.set(host.id, runner);
     this.running = runner;
     runner.enter(new Step());
@@ -47,7 +48,10 @@ export class Cluster implements Layer {
       return false;
     if (command === 'crash') this.runners.get(node)?.crash();
     if (command === 'crash' || command === 'state') return true;
-    if (command === 'init') this.explains = input.explain === true;
+    if (input.command === 'init') {
+      this.explains = input.explain === true;
+      this.sharesPools = input.settings?.chosen?.[POOLS.name] === POOLS.shared;
+    }
     watchCommand(id);
     this.running = command === 'init' ? undefined : this.runners.get(node);
     this.running?.enter(new Step(faults));

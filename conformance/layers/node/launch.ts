@@ -81,6 +81,7 @@ async function readDeclarations(): Promise<Partial<Program>> {
   const host: LayerHost = {
     ...{ id: 'n1', nodes: ['n1'], dir, now: () => 0, random: () => 0, report: { event: ignore } },
     ...{ send: ignore, setTimer: ignore, cancelTimer: ignore },
+    choose: (_, choices) => choices[0]!,
   };
   const [runner, step] = [new Runner(new Start(host, new Machine(dir))), new Step()];
   runner.enter(step);
@@ -111,7 +112,7 @@ function optionsOf(program: Partial<Program>): Options {
       : { complete: ['decided'] }),
     ...options,
     caps: {
-      ...{ display: false, syncs: false, unsynced: false, settings: false },
+      ...{ display: false, syncs: false, unsynced: false },
       mayStoreNothing: caps.crash === undefined,
       ...caps,
       // Node's own permissions confine the process, which can load no compiled code.

@@ -15,7 +15,7 @@ const ENVELOPE_LENGTH = 250;
 
 export type LayerHost = Pick<
   Host,
-  'id' | 'nodes' | 'dir' | 'now' | 'random' | 'send' | 'setTimer' | 'cancelTimer'
+  'id' | 'nodes' | 'dir' | 'now' | 'random' | 'send' | 'setTimer' | 'cancelTimer' | 'choose'
 > & { readonly report: Pick<Host['report'], 'event'> };
 
 /** What outlives a node's crashes within one run. */
@@ -71,6 +71,8 @@ export class Start {
     readonly machine: Machine,
     /** True if its answers name the program's lines. */
     readonly explains = false,
+    /** True in the replay of a schedule whose adapter and program shared their HTTP connections. */
+    readonly sharesPools = false,
   ) {
     this.index = host.nodes.indexOf(host.id);
     this.number = machine.startCount++;

@@ -4,6 +4,7 @@
  */
 
 import type { RequestOptions } from 'node:http';
+import { POOLS } from '../../../../src/schedule/pools.js';
 import { clientWork, current, perStart } from '../start.js';
 import { type Address, findNode, nameOf, resolveName } from './addresses.js';
 
@@ -16,9 +17,24 @@ type Options = RequestOptions & { [IS_DIRECT]?: boolean };
 const IS_DIRECT = Symbol('isDirect');
 const HTTP_PORT = 80;
 
-const isDirect = ([host, port]: Address): boolean =>
-  clientWork.getStore() !== undefined &&
-  findNode([port === 0 ? host : nameOf(resolveName(host)), port]) === current().host.id;
+const callersByAddress = perStart(() => new Map<string, Set<'adapter' | 'program'>>());
+
+/** Returns true if the request must stay out of the program's pool. */
+function isDirect([name, port]: Address): boolean {
+  const { host, sharesPools } = current();
+  const caller = clientWork.getStore() === undefined ? 'program' : 'adapter';
+  if (
+    caller === 'adapter' &&
+    findNode([port === 0 ? name : nameOf(resolveName(name)), port]) !== host.id
+  )
+    return false;
+  const address = `${name}:${port}`;
+  const callers = callersByAddress().get(address) ?? new Set();
+  callersByAddress().set(address, callers.add(caller));
+  // The run now depends on the pools, so its schedule must say how they were kept.
+  if (callers.size > 1) host.choose(POOLS.name, [sharesPools ? POOLS.shared : POOLS.separate]);
+  return caller === 'adapter' && !sharesPools;
+}
 
 const separated = perStart(() => new WeakSet<Dispatcher>());
 
