@@ -6,6 +6,7 @@
 import { createHook } from 'node:async_hooks';
 import diagnostics from 'node:diagnostics_channel';
 import dns from 'node:dns';
+import type * as Http from 'node:http';
 import net from 'node:net';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
@@ -14,12 +15,23 @@ import { real } from '../real.js';
 import { perStart } from '../start.js';
 import { terminal } from './console.js';
 import { ownProcess } from './process.js';
-import { enterShared, leaveShared, watchObject, watchRegistrations } from './shared.js';
+import {
+  enterShared,
+  ignoreKeys,
+  leaveShared,
+  watchDefinitions,
+  watchObject,
+  watchOnUse,
+  watchRegistrations,
+} from './shared.js';
 
 type Constructor = new (options: unknown) => Dispatcher;
 
 const DISPATCHER = Symbol.for('undici.globalDispatcher.2');
 const OLDER_DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+
+const globals = globalThis as typeof globalThis &
+  Record<typeof DISPATCHER | typeof OLDER_DISPATCHER, Dispatcher>;
 
 /** The long timeouts of `fetch` would share one timer among all nodes. */
 const NO_TIMEOUTS = { headersTimeout: 0, bodyTimeout: 0, connect: { timeout: 0 } };
@@ -41,13 +53,14 @@ const DEFAULTS: readonly (readonly [read: () => unknown, write: (value: never) =
 /** Presents them as the properties of an object. */
 const defaults = {};
 for (const [index, [get, set]] of DEFAULTS.entries())
-  Object.defineProperty(defaults, index, { get, set });
+  Object.defineProperty(defaults, `default${index}`, { get, set });
+Object.seal(defaults);
 
 /** Node does not export the classes behind `fetch`. */
-const classOf = (key: symbol): Constructor =>
-  (Reflect.get(globalThis, key) as object).constructor as Constructor;
+const classOf = (dispatcher: Dispatcher): Constructor => dispatcher.constructor as Constructor;
 
 let classes: { Agent: Constructor; OlderAgent: Constructor };
+let http: typeof Http;
 
 /** Node loads `fetch` and `WebSocket` at their first use. */
 function loadWebClients(): void {
@@ -74,44 +87,55 @@ function watchListeners(): void {
 /** Call it once the layer has replaced all that it does. */
 export function prepareGlobals(): void {
   loadWebClients();
-  classes = { Agent: classOf(DISPATCHER), OlderAgent: classOf(OLDER_DISPATCHER) };
+  classes = { Agent: classOf(globals[DISPATCHER]), OlderAgent: classOf(globals[OLDER_DISPATCHER]) };
+  http = real.process.getBuiltinModule('node:http');
   watchListeners();
+  watchDefinitions();
+  ignoreKeys(globalThis, ['process', 'console', DISPATCHER, OLDER_DISPATCHER]);
+  ignoreKeys(http, ['globalAgent']);
+  // Merely to list the keys of `sessionStorage` takes a query of SQLite.
+  for (const name of ['sessionStorage', 'navigator']) watchOnUse(name);
 }
 
 const own = perStart(() => {
-  const http = real.process.getBuiltinModule('node:http');
+  // `Date` is a proxy, and so is slower to read than the class behind it.
+  for (const object of [globalThis, Math, JSON, Date.prototype.constructor, Error, Buffer])
+    watchObject(object);
+  for (const object of [performance, crypto, inspect.defaultOptions, defaults]) watchObject(object);
   const dispatcher = new classes.Agent(NO_TIMEOUTS);
-  const replaced = {
+  return {
     process: ownProcess(),
     console: terminal().console,
-    [DISPATCHER]: dispatcher,
-    [OLDER_DISPATCHER]: new classes.OlderAgent(dispatcher),
+    dispatcher,
+    olderDispatcher: new classes.OlderAgent(dispatcher),
+    agent: new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 }),
   };
-  watchObject(globalThis, Reflect.ownKeys(replaced));
-  for (const object of [Math, JSON, Date, Error, Buffer, performance, crypto, navigator])
-    watchObject(object);
-  for (const object of [sessionStorage, inspect.defaultOptions, defaults, http])
-    watchObject(object);
-  http.globalAgent = new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
-  return replaced;
 });
 
 const directDispatcher = perStart(() => new classes.Agent(NO_TIMEOUTS));
 
+/** V8 sets a global far faster in a statement of its own than in a loop. */
 export function enterGlobals(): void {
-  const replaced = own();
+  const state = own();
   enterShared();
-  Object.assign(globalThis, replaced);
+  globals.process = state.process;
+  globals.console = state.console;
+  globals[DISPATCHER] = state.dispatcher;
+  globals[OLDER_DISPATCHER] = state.olderDispatcher;
+  http.globalAgent = state.agent;
   // The program may have set a dispatcher of its own.
-  separateDispatcher(replaced[DISPATCHER], directDispatcher);
+  separateDispatcher(state.dispatcher, directDispatcher);
   // `util.parseArgs` reads these.
   real.process.argv = ownProcess().argv;
 }
 
 /** The start's `process` stays, so that a stray callback cannot reach the real one. */
 export function leaveGlobals(): void {
-  const replaced = own();
+  const state = own();
   leaveShared();
-  for (const key of Reflect.ownKeys(replaced))
-    Reflect.set(replaced, key, Reflect.get(globalThis, key));
+  state.process = globals.process;
+  state.console = globals.console;
+  state.dispatcher = globals[DISPATCHER];
+  state.olderDispatcher = globals[OLDER_DISPATCHER];
+  state.agent = http.globalAgent;
 }

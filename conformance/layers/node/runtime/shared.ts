@@ -23,6 +23,30 @@ function isSettable(object: object, key: PropertyKey): boolean {
   return descriptor.writable === true || descriptor.set !== undefined;
 }
 
+let hasDefinedGlobal = false;
+
+/** Notes the only calls that can add a global which is not enumerable. */
+export function watchDefinitions(): void {
+  const noting = <Define extends (...args: never[]) => unknown>(original: Define): Define =>
+    new Proxy(original, {
+      apply(define, owner, args) {
+        hasDefinedGlobal ||= args[0] === globalThis;
+        return Reflect.apply(define, owner, args) as unknown;
+      },
+    });
+  Object.defineProperty = noting(Object.defineProperty);
+  Object.defineProperties = noting(Object.defineProperties);
+  Reflect.defineProperty = noting(Reflect.defineProperty);
+}
+
+/** V8 takes longer to list all globals than to check all other objects, and few are enumerable. */
+function listPossibleAdditions(object: object): PropertyKey[] {
+  if (!Object.isExtensible(object)) return [];
+  return object !== globalThis || hasDefinedGlobal
+    ? Reflect.ownKeys(object)
+    : [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
+}
+
 class SharedObject {
   private readonly commonKeys: Set<PropertyKey>;
   private readonly watchedKeys: PropertyKey[];
@@ -49,11 +73,12 @@ class SharedObject {
       else put(this.object, key, descriptor);
   }
 
-  /** Undoes the running start's changes, and returns them. */
-  takeChanges(): Changes {
+  /** Undoes the running start's changes, and puts them in place of its earlier `changes`. */
+  takeChanges(changes: Changes): void {
     const { object, commonKeys } = this;
-    const changes: Changes = new Map();
-    for (const key of Reflect.ownKeys(object).filter((each) => !commonKeys.has(each))) {
+    if (changes.size > 0) changes.clear();
+    for (const key of listPossibleAdditions(object)) {
+      if (commonKeys.has(key)) continue;
       changes.set(key, Object.getOwnPropertyDescriptor(object, key));
       if (!Reflect.deleteProperty(object, key)) commonKeys.add(key);
     }
@@ -64,7 +89,6 @@ class SharedObject {
       changes.set(key, descriptor && { ...descriptor, value });
       put(object, key, { ...this.descriptors[index], value: this.commonValues[index] });
     });
-    return changes;
   }
 
   /** Makes the present values those of all starts. */
@@ -94,21 +118,39 @@ interface Registration {
 type Methods = Record<string, (this: object, ...args: unknown[]) => unknown>;
 
 const known = new Map<object, SharedObject>();
+const ignored = new Map<object, readonly PropertyKey[]>();
 
 const own = perStart(() => ({
   changes: new Map<SharedObject, Changes>(),
   registrations: [] as Registration[],
 }));
 
-/** Call it before the running start can change the object. Its first caller names the `ignoredKeys`. */
-export function watchObject(object: object, ignoredKeys: readonly PropertyKey[] = []): void {
+/** Names the properties of an object that the caller swaps itself. */
+export function ignoreKeys(object: object, keys: readonly PropertyKey[]): void {
+  ignored.set(object, keys);
+}
+
+/** Call it before the running start can change the object. It then costs each of that start's steps. */
+export function watchObject(object: object): void {
   if (!known.has(object))
     known.set(
       object,
-      outside(() => new SharedObject(object, ignoredKeys)),
+      outside(() => new SharedObject(object, ignored.get(object) ?? [])),
     );
   const [shared, { changes }] = [known.get(object)!, own()];
   if (!changes.has(shared)) changes.set(shared, new Map());
+}
+
+/** Watches the object behind one of Node's global getters only in the starts that read it. */
+export function watchOnUse(name: string): void {
+  const descriptor: { get?: () => unknown } = Object.getOwnPropertyDescriptor(globalThis, name)!;
+  const object = Reflect.get(globalThis, name) as object;
+  Object.defineProperty(globalThis, name, {
+    get() {
+      if (isProgramCalling()) watchObject(object);
+      return descriptor.get!.call(globalThis);
+    },
+  });
 }
 
 /** The second method undoes the call of the first that had the same argument, or without one, all calls. */
@@ -138,7 +180,7 @@ const isProgramCalling = (): boolean => isEntered && findRunning() !== undefined
 
 export function enterShared(): void {
   const { changes, registrations } = own();
-  for (const [shared, ownChanges] of changes) shared.apply(ownChanges);
+  changes.forEach((ownChanges, shared) => shared.apply(ownChanges));
   for (const { target, args, addName } of registrations) target[addName]!(...args);
   isEntered = true;
 }
@@ -147,7 +189,8 @@ export function leaveShared(): void {
   const { changes, registrations } = own();
   isEntered = false;
   for (const { target, args, removeName } of registrations) target[removeName]!(args[0]);
-  for (const shared of changes.keys()) changes.set(shared, shared.takeChanges());
+  changes.forEach((ownChanges, shared) => shared.takeChanges(ownChanges));
+  hasDefinedGlobal = false;
 }
 
 /** What a built-in module changes as it first loads holds for all starts, since it never loads again. */

@@ -284,6 +284,37 @@ const DEFINED: Record<string, Case> = {
       await sleep(5);
       show();`,
   },
+  ...Object.fromEntries(
+    [
+      "Object.defineProperty(globalThis, 'mine', { value: 1, configurable: true })",
+      'Object.defineProperties(globalThis, { mine: { value: 1, configurable: true } })',
+      "Reflect.defineProperty(globalThis, 'mine', { value: 1, configurable: true })",
+      "globalThis[Symbol.for('mine')] = Date.mine = 1",
+    ].map((change) => [
+      `the change \`${change}\``,
+      {
+        main: `
+          const show = () => print(globalThis.mine, globalThis[Symbol.for('mine')], Date.mine);
+          show();
+          await sleep(5);
+          ${change};
+          await sleep(5);
+          show();`,
+      },
+    ]),
+  ),
+  'objects that a start first uses in a later step': {
+    main: `
+      await sleep(5);
+      const { navigator, sessionStorage } = globalThis;
+      const show = () => print(navigator.mine, sessionStorage.length, http.globalAgent.mine);
+      show();
+      await sleep(5);
+      navigator.mine = sessionStorage.mine = 'set';
+      http.globalAgent = Object.assign(new http.Agent(), { mine: 'set' });
+      await sleep(5);
+      show();`,
+  },
   'subscribers, observers and marks': {
     main: `
       import { createHook } from 'node:async_hooks';
