@@ -119,6 +119,22 @@ function replaceDateFormats(): void {
   };
 }
 
+/** Node would take a `File`'s default time from its private copy of the real clock. */
+function replaceFile(): void {
+  globalThis.File = new Proxy(File, {
+    construct(RealFile, args: unknown[], target) {
+      const {
+        type,
+        endings,
+        lastModified = peekTime(),
+      } = (args[2] ?? {}) as Record<string, unknown>;
+      if (args.length >= 2) args[2] = { type, endings, lastModified };
+      return Reflect.construct(RealFile, args, target) as File;
+    },
+  });
+  Object.assign(process.getBuiltinModule('node:buffer'), { File });
+}
+
 export function replaceClocks(): void {
   Math.random = randomFraction;
   performance.now = readUptime;
@@ -127,5 +143,6 @@ export function replaceClocks(): void {
   Date.now = () => Math.floor(readTimeOrigin() + readUptime());
   globalThis.Date = new Proxy(Date, { apply: () => new Date().toString() });
   replaceDateFormats();
+  replaceFile();
   if (Temporal !== undefined) replaceTemporal(Temporal);
 }

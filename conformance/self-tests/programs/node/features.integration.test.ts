@@ -171,6 +171,14 @@ const DEFINED: Record<string, Case> = {
       await attempt(() => promisify(gunzip)('no gzip'));
       print((await crypto.subtle.digest('SHA-256', Buffer.from('a'))).byteLength, await new Blob(['b']).text());`,
   },
+  'the time of a `File`': {
+    main: `
+      import buffer from 'node:buffer';
+      const file = new File(['x'], 'x', { type: 'text/plain' });
+      print(Math.abs(Date.now() - file.lastModified) < 60_000, file.type, file instanceof buffer.File);
+      print(new buffer.File([], 'y').lastModified <= Date.now(), new File([], 'z', { lastModified: 7 }).lastModified);
+      await attempt(() => new File([]));`,
+  },
   'the results of `promisify`': {
     main: `
       import { generateKeyPair } from 'node:crypto';
