@@ -37,18 +37,6 @@ export function findFirstIndex<Item>(
   return low;
 }
 
-/** Groups the items by key. The groups, and the items in each, keep their order. */
-export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): Map<Key, T[]> {
-  const groups = new Map<Key, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
 export const permutationsOf = (items: readonly number[]): number[][] =>
   items.length === 0
     ? [[]]

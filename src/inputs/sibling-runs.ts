@@ -1,7 +1,6 @@
 /** Notices log files that may come from several runs, which a map reads as one cluster. */
 
 import { join, resolve, sep } from 'node:path';
-import { groupBy } from '../../model/util/lists.js';
 import type { InputNote } from '../report/formats/inputs.js';
 import { groupRotatedLogs } from '../trace/files/rotation.js';
 
@@ -15,7 +14,7 @@ export function noteSiblingRuns(files: readonly string[]): InputNote[] {
     logs[0]?.segments.findIndex((name, depth) =>
       logs.some(({ segments }) => segments[depth] !== name),
     ) ?? -1;
-  const [first, second] = [...groupBy(logs, ({ segments }) => segments[forkDepth]).values()]
+  const [first, second] = [...Map.groupBy(logs, ({ segments }) => segments[forkDepth]).values()]
     .filter((group) => group.length > 1)
     .map(([log]) => join(log!.file, '../'.repeat(log!.segments.length - forkDepth - 1)));
   if (first === undefined || second === undefined) return [];

@@ -2,7 +2,6 @@
 
 import { lstatSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { groupBy } from '../../model/util/lists.js';
 
 /**
  * Returns the same text for every spelling of a path, and every symbolic link to it. Hard links stay
@@ -33,7 +32,7 @@ function countLinks(path: string): number {
  */
 export function uniqueFiles(listings: readonly (readonly string[])[]): string[] {
   const mentions = listings.flatMap((files) => files.map((file) => ({ file, size: files.length })));
-  return [...groupBy(mentions, ({ file }) => identityOf(file)).values()].map(
+  return [...Map.groupBy(mentions, ({ file }) => identityOf(file)).values()].map(
     (names) =>
       [...names].sort(
         (a, b) => countLinks(resolve(a.file)) - countLinks(resolve(b.file)) || b.size - a.size,

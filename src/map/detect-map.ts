@@ -95,7 +95,7 @@ const eventPatternsOf = ({ lines }: LogMap): RegExp[] =>
 /** Returns a pattern that matches any text with one of the map's event lines, and is fast. */
 function prefilterOf(map: LogMap): RegExp {
   const literals = new Set(eventPatternsOf(map).flatMap((rule) => requiredLiterals(rule) ?? ['']));
-  return new RegExp([...literals].map((text) => text.replace(/\W/g, '\\$&')).join('|'));
+  return new RegExp([...literals].map((text) => RegExp.escape(text)).join('|'));
 }
 
 interface Survey {

@@ -11,7 +11,6 @@ import {
   byteTextOf,
   LineLayouts,
   linePattern,
-  literalPattern,
   objectPattern,
   valuePattern,
 } from './line-layouts.js';
@@ -152,7 +151,7 @@ export class FastPathReader {
     const source = objectPattern(splitObjectAt(text, text.indexOf('{'))!.members, (member) => {
       const name = fieldNameOf(member.name);
       if (name === 'kind' || !(name in event) || mayBeAbsent(member.rawValue))
-        return literalPattern(member.rawValue);
+        return RegExp.escape(member.rawValue);
       const variable = this.variableOf(member, event.kind as string);
       variables.push(variable);
       return `(${variable.pattern})`;

@@ -22,8 +22,6 @@ export const bytesOfByteText = (text: string): Uint8Array => Buffer.from(text, '
 export const byteTextOf = (text: string): string =>
   /[\x80-\uffff]/.test(text) ? Buffer.from(text).toString('latin1') : text;
 
-export const literalPattern = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-
 export const STRING_PATTERN = String.raw`"[^"\\\0-\x1f]*(?:\\[ -~][^"\\\0-\x1f]*)*"`;
 export const SCALAR_PATTERN = String.raw`[-+.\w]+`;
 
@@ -50,7 +48,7 @@ export function objectPattern(
   patternOf: (member: RawMember) => string,
 ): string {
   const patterns = members.map(
-    (member) => `${literalPattern(JSON.stringify(member.name))}: ?${patternOf(member)}`,
+    (member) => `${RegExp.escape(JSON.stringify(member.name))}: ?${patternOf(member)}`,
   );
   return String.raw`\{${patterns.join(', ?')}\}`;
 }

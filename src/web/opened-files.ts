@@ -42,7 +42,7 @@ export function findFiles(fileId: string): LogFile[] | null {
     if (!text) return null;
     return (JSON.parse(text) as EncodedFile[]).map(({ base64, ...file }) => ({
       ...file,
-      bytes: Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)),
+      bytes: Uint8Array.fromBase64(base64),
     }));
   } catch {
     // A sandboxed frame has no storage.
@@ -56,7 +56,7 @@ export function storeFiles(fileId: string, files: readonly LogFile[]): void {
   if (total > MAX_STORED_BYTES) return;
   const encoded = files.map(({ bytes, ...file }): EncodedFile => ({
     ...file,
-    base64: btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')),
+    base64: bytes.toBase64(),
   }));
   try {
     const keys = Object.keys(sessionStorage).filter((key) => key.startsWith(STORAGE_PREFIX));

@@ -1,6 +1,5 @@
 /** Readings of a Multi-Paxos promise that reports less than it covers. */
 
-import { groupBy } from '../../../model/util/lists.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
 import { type EntryFields, isDecisionKind } from '../clients/verbatim.js';
@@ -28,9 +27,9 @@ const reportedSlotsOf = (promise: PromiseEvent): number[] =>
 
 /** Returns the entries that each promise covers, but that none of its pages reports. */
 function findOmissions(run: Run): Omissions {
-  const pages = groupBy(eventsOfKind(run, 'promise'), nodeAndBallot);
+  const pages = Map.groupBy(eventsOfKind(run, 'promise'), nodeAndBallot);
   const omissions = new Map<PromiseEvent, Entry[]>();
-  for (const history of groupBy(run.events, ({ event }) => event.at).values()) {
+  for (const history of Map.groupBy(run.events, ({ event }) => event.at).values()) {
     const entries = new Map<number, Entry>();
     for (const { event } of history)
       if (event.kind === 'restart')

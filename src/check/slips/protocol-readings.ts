@@ -1,6 +1,5 @@
 /** Readings of the ballots, promises, votes and snapshots of a run. */
 
-import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
@@ -42,7 +41,7 @@ export function slotForFrom(run: FailedRun): Reading | undefined {
 
 export function unmarkedPages(run: FailedRun): Reading | undefined {
   if (run.cause.rule !== 'promise-covers-slots') return undefined;
-  const pages = groupBy(eventsOfKind(run, 'promise'), nodeAndBallot);
+  const pages = Map.groupBy(eventsOfKind(run, 'promise'), nodeAndBallot);
   return {
     events: rewriteEvents(run, (event, line) => {
       if (event.kind !== 'promise' || (event.upto ?? event.slot) !== undefined) return event;

@@ -1,6 +1,5 @@
 /** Readings of promises that a storage hook has logged, which sees writes and not replies. */
 
-import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { AcceptedEvent, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
@@ -72,7 +71,7 @@ function findLateVotes({ events }: Run): Map<TracedEvent, TracedEvent> {
 export function promiseBeforeVote(run: FailedRun): Reading | undefined {
   const lateVotes = findLateVotes(run);
   if (![...lateVotes].flat().some(({ line }) => line === run.cause.line)) return undefined;
-  const votesByPromise = groupBy([...lateVotes.keys()], (vote) => lateVotes.get(vote));
+  const votesByPromise = Map.groupBy([...lateVotes.keys()], (vote) => lateVotes.get(vote));
   return {
     events: run.events
       .filter((traced) => !lateVotes.has(traced))

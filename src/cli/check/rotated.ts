@@ -106,7 +106,7 @@ export class LineRelocator {
   private text(message: string): string {
     let text = message;
     for (const source of this.segments.keys()) {
-      const referencePattern = new RegExp(`(?<= )${source.replace(/\W/g, '\\$&')}:(\\d+)`, 'g');
+      const referencePattern = new RegExp(`(?<= )${RegExp.escape(source)}:(\\d+)`, 'g');
       text = text.replace(referencePattern, (_, digits: string) => {
         const { file, line } = this.originalPosition({ file: source, line: Number(digits) });
         return `${file}:${line}`;

@@ -3,7 +3,6 @@
  * per-node logs into runs.
  */
 
-import { groupBy } from '../../../model/util/lists.js';
 import { count as formatCount, plural } from '../../base/base.js';
 import { formatShard } from '../../base/shard.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -475,7 +474,7 @@ export class CheckRun {
    * definition) with which they were read, and each group counts as one run.
    */
   private partsByRun(): [Trace, ...Trace[]][] {
-    const logsByMap = groupBy([...this.nodeLogs.keys()], ({ file }) =>
+    const logsByMap = Map.groupBy([...this.nodeLogs.keys()], ({ file }) =>
       this.mapNameBySource.get(file),
     );
     return [...logsByMap.values()].flatMap((traces) => groupParts(traces));

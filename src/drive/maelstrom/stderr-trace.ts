@@ -1,7 +1,6 @@
 /** Checks the paxos-trace events that Maelstrom nodes write to stderr against the Paxos rules. */
 
 import { type Verdict, VERDICTS, ruleNamed, severityRankOf } from '../../../model/rules/rules.js';
-import { groupBy } from '../../../model/util/lists.js';
 import { LimitError } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
@@ -172,7 +171,7 @@ function groupByKey(events: readonly StderrEvent[]): Map<string | undefined, Std
   const idOf = ({ header }: StderrEvent): string | undefined =>
     typeof header?.data.id === 'string' ? header.data.id : undefined;
   const hasSeveralIds = new Set(events.flatMap((event) => idOf(event) ?? [])).size > 1;
-  return groupBy(events, (event) => event.key ?? (hasSeveralIds ? idOf(event) : undefined));
+  return Map.groupBy(events, (event) => event.key ?? (hasSeveralIds ? idOf(event) : undefined));
 }
 
 interface InvalidLine {
@@ -190,7 +189,7 @@ async function checkEvents(
   options: CheckOptions,
 ): Promise<{ result: CheckResult; invalidLines: InvalidLine[] }> {
   const invalidLines: InvalidLine[] = [];
-  const traces = [...groupBy(events, ({ file }) => file).values()].map((eventsOfNode) =>
+  const traces = [...Map.groupBy(events, ({ file }) => file).values()].map((eventsOfNode) =>
     toNodeTrace(eventsOfNode[0]!.header ?? defaultHeader, eventsOfNode, (error, event) =>
       invalidLines.push({ error, event }),
     ),

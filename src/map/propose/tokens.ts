@@ -68,7 +68,10 @@ export const PHRASE = '%{phrase}';
 export const withoutColours = (text: string): string =>
   text.includes('\x1b') ? text.replace(new RegExp(COLOUR.expression, 'g'), '') : text;
 
-/** Escapes regular-expression syntax. Control characters become `\uXXXX`, which still matches. */
+/**
+ * Escapes regular-expression syntax. Control characters become `\uXXXX`, which still matches.
+ * People edit these patterns, and `RegExp.escape` would write spaces and first letters as codes.
+ */
 export const escapeLiteral = (text: string): string =>
   toPrintable(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
 

@@ -1,7 +1,6 @@
 /** Words the result of checking a run against the user's node model, once for all output formats. */
 
 import { displayOf } from '../../../model/nodes/text.js';
-import { groupBy } from '../../../model/util/lists.js';
 import { count, plural } from '../../base/base.js';
 import { LOOKAHEAD_LINES } from '../../check/node-model/pending-lines.js';
 import type {
@@ -104,7 +103,7 @@ function mismatchRows({
       `${difference.path} is ${showValue(difference.actual)}, but ${showValue(difference.expected)} in the model`,
     ]);
   const label = kind === 'never-sent' || kind === 'out-of-order' ? 'Network' : 'Expected';
-  const sends = [...groupBy(expected, ({ message }) => showValue(message))];
+  const sends = [...Map.groupBy(expected, ({ message }) => showValue(message))];
   for (const [text, copies] of sends.slice(0, MAX_LISTED_ITEMS))
     rows.push([label, `${text} to ${copies.map(({ to }) => to).join(', ')}`]);
   if (sends.length > MAX_LISTED_ITEMS) rows.push([label, 'more messages; --json lists all']);

@@ -4,7 +4,6 @@
  * row limit.
  */
 
-import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -238,7 +237,7 @@ ${inputsSection}`,
 function groupByCause(rows: readonly Row[]): Row[][] {
   const severityOf = ({ status }: Row): number => STATUSES_BY_SEVERITY.indexOf(status);
   const sortedRows = [...rows].sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank);
-  return [...groupBy(sortedRows, ({ causeKey }) => causeKey).values()];
+  return [...Map.groupBy(sortedRows, ({ causeKey }) => causeKey).values()];
 }
 
 /** Shows the first trace of a group, and collapses the others. */

@@ -1,6 +1,5 @@
 /** Builds the report rows that list the files that a `check` run read or skipped. */
 
-import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
 import { type EvidenceRow, formatFileList, labelNotes } from '../check/evidence-rows.js';
 import type { EvidenceNote } from '../check/evidence.js';
@@ -28,7 +27,7 @@ export function readRows({ read }: InputSummary): EvidenceRow[] {
     continues === undefined ? file : `${file} (continues ${continues})`;
   return labelNotes(
     'read',
-    [...groupBy(read, describeReadMode)].map(([readMode, files]) => ({
+    [...Map.groupBy(read, describeReadMode)].map(([readMode, files]) => ({
       text: `${readMode}, ${formatFileList(files.map(nameOf))}`,
     })),
   );

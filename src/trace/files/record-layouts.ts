@@ -7,7 +7,6 @@
 import {
   type Layout,
   linePattern,
-  literalPattern,
   NO_MATCH,
   objectPattern,
   SCALAR_PATTERN,
@@ -91,9 +90,10 @@ const stringField = (members: readonly RawMember[], field: string): string | und
 
 /** Matches the times that are written like this one. */
 const timePattern = (rawValue: string): string =>
-  literalPattern(rawValue).replace(/(?<=\.)\d+|(?<!^)\d/g, (digits) =>
-    digits.length > 1 ? '\\d+' : '\\d',
-  );
+  rawValue.replace(/((?<=\.)\d+|(?<!^)\d)|./gs, (text, digits?: string) => {
+    if (digits === undefined) return RegExp.escape(text);
+    return digits.length > 1 ? '\\d+' : '\\d';
+  });
 
 /** Each method returns the pattern for a part of the line, and records its groups. */
 class LayoutBuilder {
@@ -155,16 +155,16 @@ class LayoutBuilder {
   }
 
   private outerValue({ name, rawValue }: RawMember, depth: number): string {
-    if (DECISIVE_KEY.test(name)) return literalPattern(rawValue);
+    if (DECISIVE_KEY.test(name)) return RegExp.escape(rawValue);
     // Docker continues a line that lacks its newline in the next record.
     if (name === 'log' && rawValue.startsWith('"'))
       return rawValue.endsWith('\\n"') ? this.message(rawValue) : NO_MATCH;
     if (rawValue.startsWith('{')) return this.object(rawValue, depth + 1);
     if (rawValue.startsWith('['))
-      return rawValue.includes('{') ? literalPattern(rawValue) : INERT_LIST;
+      return rawValue.includes('{') ? RegExp.escape(rawValue) : INERT_LIST;
     if (!rawValue.startsWith('"')) return SCALAR_PATTERN;
     if (rawValue.includes('{')) return this.message(rawValue);
-    return /[=\\]/.test(rawValue) ? literalPattern(rawValue) : INERT_STRING;
+    return /[=\\]/.test(rawValue) ? RegExp.escape(rawValue) : INERT_STRING;
   }
 
   private event(json: string, members: readonly RawMember[]): string {
@@ -189,9 +189,9 @@ class LayoutBuilder {
 
 function eventValuePattern({ name, rawValue }: RawMember): string {
   const field = fieldNameOf(name);
-  if (field === 'kind') return literalPattern(rawValue);
+  if (field === 'kind') return RegExp.escape(rawValue);
   if (field === 'at') return INERT_STRING;
   // The start of `ops` shows whether the field is the application's own.
   const start = field === 'ops' ? /^(?:\[\s*)?./.exec(rawValue)![0] : '';
-  return (start === '' ? '' : `(?=${literalPattern(start)})`) + valuePattern(rawValue);
+  return (start === '' ? '' : `(?=${RegExp.escape(start)})`) + valuePattern(rawValue);
 }

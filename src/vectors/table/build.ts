@@ -4,7 +4,7 @@
  * is complete, because each case contributes all justifications that can occur in that case.
  */
 
-import { groupBy, range } from '../../../model/util/lists.js';
+import { range } from '../../../model/util/lists.js';
 import { ABILITY_SENTENCES, formatRulesFor, ruleExplanation } from './explanations.js';
 import {
   type Ability,
@@ -55,7 +55,9 @@ function prohibitionsOf(
   conflicts: ReadonlyMap<string, ReadonlySet<string>>,
 ): Prohibition[] {
   const unlessOf = (name: string): string[][] => minimalSets(conflicts.get(name)!);
-  const groups = groupBy([...conflicts.keys()].sort(), (name) => JSON.stringify(unlessOf(name)));
+  const groups = Map.groupBy([...conflicts.keys()].sort(), (name) =>
+    JSON.stringify(unlessOf(name)),
+  );
   return [...groups.values()].map((names) => {
     const unless = unlessOf(names[0]!);
     return { rule, names, ...(unless.length > 0 && { unless }) };
@@ -81,7 +83,7 @@ function synonymsOf(
   );
   const firstByInputs = new Map<string, string>();
   const synonyms = new Map<string, string>();
-  for (const [fact, sources] of groupBy(records, (record) => record.fact)) {
+  for (const [fact, sources] of Map.groupBy(records, (record) => record.fact)) {
     if (outputFacts.has(fact)) continue;
     const inputs = joined(sources.map(({ name }) => name));
     if (!firstByInputs.has(inputs)) firstByInputs.set(inputs, fact);

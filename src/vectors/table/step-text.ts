@@ -1,6 +1,5 @@
 /** Describes inputs and waits in words. A runner prints these texts for the steps of a failure. */
 
-import { groupBy } from '../../../model/util/lists.js';
 import { type Notation, acceptorName } from './notation.js';
 import {
   type AcceptorInput,
@@ -52,7 +51,7 @@ function equalVotesText(notation: Notation, votes: readonly SlotVote[]): string 
 
 function reportText(notation: Notation, votes: readonly SlotVote[]): string {
   if (votes.length === 0) return 'no vote';
-  const groups = groupBy(votes, ({ ballot, value }) => `${ballot} ${value}`);
+  const groups = Map.groupBy(votes, ({ ballot, value }) => `${ballot} ${value}`);
   const texts = [...groups.values()].map((group) => equalVotesText(notation, group));
   const count = votes.length > MAX_LIST_LENGTH ? `${votes.length} votes: ` : '';
   return count + abbreviated(texts).join('; ');

@@ -6,7 +6,6 @@
 
 import { isSafetySeverity } from '../../../../model/rules/rules.js';
 import type { Ballot, Names } from '../../../../model/types.js';
-import { groupBy } from '../../../../model/util/lists.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
 import type {
@@ -165,23 +164,23 @@ function* witnessEvents(
   const anyLeader =
     header.nodes.find(({ roles }) => roles.includes('leader'))?.id ?? acceptorIds[0]!;
   const castVotes = acceptorIds.map((): ReportedVote[] => []);
-  const promises = groupBy(
+  const promises = Map.groupBy(
     steps.promises.flatMap((acceptorSteps, acceptor) =>
       acceptorSteps.map((promise) => ({ ...promise, acceptor })),
     ),
     ({ step }) => step,
   );
-  const votes = groupBy(
+  const votes = Map.groupBy(
     steps.votes.flatMap((acceptorSteps, acceptor) =>
       [...acceptorSteps.values()].map((vote) => ({ ...vote, acceptor })),
     ),
     ({ step }) => step,
   );
-  const proposals = groupBy(
+  const proposals = Map.groupBy(
     [...steps.proposals].map(([ballot, step]) => ({ ballot, step })),
     ({ step }) => step,
   );
-  const leaderDecisions = groupBy(steps.leaderDecisions, ({ step }) => step);
+  const leaderDecisions = Map.groupBy(steps.leaderDecisions, ({ step }) => step);
   for (const step of steps.order.sortedSteps()) {
     const loggedEvent = eventsByStep.get(step);
     for (const { acceptor, ballot, maxReportedBallot } of promises.get(step) ?? [])

@@ -2,7 +2,6 @@
 
 import { statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { groupBy } from '../../../../model/util/lists.js';
 import { uniqueFiles, unreadFiles } from '../../../inputs/unique-files.js';
 import type { SkippedFile } from '../../../report/formats/inputs.js';
 import { openTraces } from '../../../trace/files/files.js';
@@ -74,7 +73,7 @@ function divideIntoRuns(logs: readonly ModelLog[], depth = 0): RecordedRun[] {
   const nodes = logs.flatMap((log) => [...log.nodes]);
   const sharedNode = nodes.find((node, index) => nodes.indexOf(node) < index);
   if (sharedNode === undefined) return [logs];
-  const byFolder = groupBy(logs, ({ files }) =>
+  const byFolder = Map.groupBy(logs, ({ files }) =>
     dirname(resolve(files[0].file)).split(sep).at(depth),
   );
   if (byFolder.size > 1 || !byFolder.has(undefined))
@@ -132,7 +131,7 @@ export async function findRuns(
     !readPaths.has(dirname(file)) &&
     statSync(file, { throwIfNoEntry: false })?.size !== 0;
   return {
-    runs: [...groupBy(logs, (log) => log.files[0].header?.id).values()].flatMap((group) =>
+    runs: [...Map.groupBy(logs, (log) => log.files[0].header?.id).values()].flatMap((group) =>
       divideIntoRuns(group),
     ),
     skipped: skipped.map((entry) => ({

@@ -1,6 +1,6 @@
 /** Selects the generated cases (src/vectors/cases) that apply to a leader. */
 
-import { groupBy, range } from '../../../../model/util/lists.js';
+import { range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import { asColocated, otherAcceptors } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { PACE_GROUP } from '../../../vectors/cases/leader/pace.js';
@@ -107,7 +107,9 @@ const spreadSample = <T>(items: readonly T[], count: number): T[] =>
   );
 
 const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
-  [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
+  [...Map.groupBy(cases, ({ group }) => group).values()].flatMap((group) =>
+    spreadSample(group, count),
+  );
 
 /**
  * Returns the variant in which late refusals name the leader's own current ballot. The vectors lack

@@ -1,6 +1,6 @@
 /** Random walks through a leader's state space. They combine more faults than a search can. */
 
-import { groupBy, range } from '../../../../model/util/lists.js';
+import { range } from '../../../../model/util/lists.js';
 import type { Sampler } from '../../../vectors/cases/leader/sampler.js';
 import { takeMove } from '../explore.js';
 import type { SuiteRun } from '../suite-run.js';
@@ -30,7 +30,7 @@ function pickMove(
     const isNew = !state.deliveryKeys.includes(`${move.acceptor} ${move.message}`);
     return isNew && awaitedMessages.includes(move.message) ? 'progress' : 'stale request';
   };
-  const lots = [...groupBy(moves, kindOf)].flatMap(([kind, movesOfKind]) =>
+  const lots = [...Map.groupBy(moves, kindOf)].flatMap(([kind, movesOfKind]) =>
     range(1, kind === 'progress' ? PROGRESS_WEIGHT : 1).map(() => movesOfKind),
   );
   return sampler.pick(sampler.pick(lots) ?? []);
