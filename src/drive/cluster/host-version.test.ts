@@ -19,7 +19,7 @@ test.each([1, 8])('refuses a host of version %i', (hostVersion) => {
 
 test.each([8, 9])('refuses a copied layer on a host of version %i', (hostVersion) => {
   expect(problemOf({ hostVersion, caps: { sockets: true } })).toMatch(
-    /drive --program ADAPTER.*docs\/reference\/simulated-sockets\.md#replace-a-copied-layer/,
+    /Delete .*paxos_program\/.*layer\/.*must move.*drive --program ADAPTER.*init --template program/,
   );
 });
 

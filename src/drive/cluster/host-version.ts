@@ -18,8 +18,11 @@ export function findHostProblem({
   if (caps.sockets === true && caps.confined === undefined)
     return [
       'simulated sockets without "confined", so it runs on an outdated copy of them, which lets the program change your files',
-      'Use "paxcheck drive --program ADAPTER" instead; a Go adapter must first move into the package ' +
-        'that it tests. To replace the copy and its test, see docs/reference/simulated-sockets.md#replace-a-copied-layer.',
+      'Delete the copy and its test. For Python, these are paxos_program/, paxos_host.py and ' +
+        'test_paxos_program.py in paxos-program/. For Go, they are layer/, repeatable/, host.go and ' +
+        'program_test.go in paxosprogram/, and adapter.go must move into the package that it tests. ' +
+        'Then use "paxcheck drive --program ADAPTER". For a new test, run ' +
+        '"paxcheck init --template program", and name your adapter in it.',
     ];
   if (hostVersion < MIN_HOST_VERSION)
     return [

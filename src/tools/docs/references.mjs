@@ -26,7 +26,6 @@ const EXAMPLE_NAMES = [
   'src/server.ts',
   'src/store.ts',
   'test_failover.py',
-  'test_paxos_program.py',
   'tests/paxos_vectors/paxos_adapter.py',
   'tests/paxos_vectors/paxos_example.py',
   'validate.cjs',
