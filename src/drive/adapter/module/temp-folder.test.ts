@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   existsSync,
@@ -36,6 +37,22 @@ function expectRemoval(fillDisk: FillDisk): void {
 }
 
 describe('temporary disks', () => {
+  test(
+    'copies the files of a disk that also holds a named pipe',
+    { tags: 'needs-unix-tools' },
+    () => {
+      const disks = createTemporaryDisks();
+      try {
+        const disk = disks.next();
+        writeFileSync(join(disk, 'state'), '1');
+        execFileSync('mkfifo', [join(disk, 'control')]);
+        expect(readdirSync(disks.nextFromCopy(disks.saveCopy(false)))).toEqual(['state']);
+      } finally {
+        disks.remove();
+      }
+    },
+  );
+
   test.each<[string, FillDisk]>([
     ['nothing', () => undefined],
     ['a file', (disk) => writeFileSync(join(disk, 'state'), '1')],
