@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   closeSync,
-  existsSync,
   openSync,
   readFileSync,
   readdirSync,
@@ -15,6 +14,10 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newFolder } from '../package/user-shell.mjs';
+import { installWine, runInDebian } from './debian.mjs';
+
+// The usual name is a link through /etc, which is the host's.
+const WINE = 'wine-stable';
 
 const home = newFolder();
 const tools = join(home, 'tools');
@@ -39,18 +42,6 @@ const env = {
   npm_config_update_notifier: 'false',
 };
 
-/** Wine 8 lacks the library from which Go and Rust programs, such as the bundler, get random bytes. */
-function addRandomLibrary() {
-  const library = join(env.WINEPREFIX, 'drive_c/windows/system32/bcryptprimitives.dll');
-  if (existsSync(library)) return;
-  const definition = join(home, 'random.def');
-  writeFileSync(
-    definition,
-    'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n',
-  );
-  execFileSync('ld', ['-m', 'i386pep', '--shared', '-e', '0', '-o', library, definition]);
-}
-
 /** conda-forge's package brings npm and its batch files, but only npm's registry has Node 26. */
 function replaceNode() {
   const folder = join(home, 'node');
@@ -63,18 +54,16 @@ function replaceNode() {
 
 /** @returns {string | undefined} the reason if this machine cannot run Windows programs */
 export function installWindows() {
-  if (process.arch !== 'x64' || spawnSync('wine', ['--version']).status !== 0)
-    return 'no wine for x86-64; on Debian: apt-get install wine wine64 binutils';
+  if (process.arch !== 'x64' || !installWine())
+    return 'cannot install wine, which needs x86-64 and root; on Debian: apt-get install debootstrap';
   const options = ['--yes', '--prefix', tools, '--channel=conda-forge', '--platform=win-64'];
-  if (spawnSync('micromamba', ['create', ...options, 'nodejs=22.22.2', 'python=3.12']).status !== 0)
+  if (spawnSync('micromamba', ['create', ...options, 'nodejs=22.22.2', 'python=3.14']).status !== 0)
     return 'micromamba is missing or cannot install Node for Windows; see mamba.readthedocs.io';
   replaceNode();
   // The server of this prefix must end before its folder is removed.
-  process.prependListener('exit', () => spawnSync('wineserver', ['--kill'], { env }));
-  execFileSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' });
-  addRandomLibrary();
-  if (spawnSync('wine', ['node.exe', '--eval', '0'], { env, stdio: 'ignore' }).status !== 0)
-    return 'this wine cannot start Node 26, as wine 8 cannot; install a later one';
+  process.prependListener('exit', () => runInDebian(['wineserver-stable', '--kill'], { env }));
+  // Otherwise the messages about a new prefix would be part of the first command's output.
+  assert.equal(runInDebian([WINE, 'wineboot'], { env, stdio: 'ignore' }).status, 0);
   return undefined;
 }
 
@@ -87,7 +76,7 @@ export function runOnWindows(folder, line, expectedStatus = 0) {
   const outputFile = join(home, 'output');
   const file = openSync(outputFile, 'w+');
   const relay = windowsPath(fileURLToPath(new URL('relay.mjs', import.meta.url)));
-  const { status } = spawnSync('wine', ['node.exe', relay], {
+  const { status } = runInDebian([WINE, 'node.exe', relay], {
     cwd: folder,
     env: { ...env, COMMAND_LINE: line },
     stdio: [file, file, file],

@@ -1,6 +1,6 @@
 /** What starting and killing processes takes on Windows, which has no process groups. */
 
-import { type ChildProcess, type SpawnSyncReturns, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawnSync } from 'node:child_process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 const LOCK_NAME = 'paxcheck: starting a process';
@@ -26,36 +26,15 @@ export function startOneAtATime<T>(start: () => T): T {
   }
 }
 
-/**
- * Returns `root` and its descendants, oldest first. Each row of `listing` has a parent's id and its
- * child's, in order of creation. A process that is older than its parent's id is another's orphan.
- */
-export function processTreeIn(listing: string, root: number): number[] {
-  const tree: number[] = [];
-  for (const [, parent, id] of listing.replaceAll('\0', '').matchAll(/^(\d+) +(\d+)/gm))
-    if (Number(id) === root || tree.includes(Number(parent))) tree.push(Number(id));
-  return tree;
-}
-
-/** Both taskkill and wmic can hang, and the thread is blocked while they run. */
-const TOOL_TIMEOUT_MS = 10_000;
-
-const run = (program: string, ...args: string[]): SpawnSyncReturns<string> =>
-  spawnSync(program, args, { encoding: 'latin1', windowsHide: true, timeout: TOOL_TIMEOUT_MS });
+/** taskkill can hang, and the thread is blocked while it runs. */
+const TASKKILL_TIMEOUT_MS = 10_000;
 
 export function killWindowsTree(child: ChildProcess): void {
   // The id of a process that has exited may be another's by now.
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-  if (run('taskkill', '/pid', String(child.pid), '/t', '/f').status === 0) return;
-  // Wine's taskkill lacks /t, and recent versions of Windows lack wmic.
-  const { status, stdout } = run('wmic', 'process', 'get', 'ParentProcessId,ProcessId');
-  // Children go first, because a launcher's death may close their stdin.
-  for (const pid of processTreeIn(status === 0 ? stdout : '', child.pid).reverse()) {
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch {
-      // The process has exited.
-    }
-  }
-  child.kill('SIGKILL');
+  const { status } = spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], {
+    windowsHide: true,
+    timeout: TASKKILL_TIMEOUT_MS,
+  });
+  if (status !== 0) child.kill('SIGKILL');
 }
