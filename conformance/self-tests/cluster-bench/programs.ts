@@ -58,7 +58,7 @@ const LANGUAGES: readonly Language[] = [
     findMissing: () => missingPrograms({ mvn: 'maven' }),
     async buildStarter(project) {
       const folder = join(project, 'paxos-cluster');
-      const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+      const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
       await runTool(folder, 'mvn', ['--batch-mode', '--quiet', 'compile', copy]);
       const classPath = `${folder}/target/classes:${folder}/target/dependency/*`;
       return [

@@ -107,14 +107,14 @@ export const rustVectors = (folder: string): VectorStarter => ({
 
 const JAVA_FOLDER = 'src/test/java/paxosvectors';
 const JAVA_LIBRARIES = [
-  ['org.junit.jupiter', 'junit-jupiter', '5.14.5'],
+  ['org.junit.jupiter', 'junit-jupiter', '6.1.3'],
   ['com.fasterxml.jackson.core', 'jackson-databind', '2.23.0'],
 ] as const;
 
-const SUREFIRE_SETUP = `Maven 3.8 runs no JUnit 5 test unless you add this to <build><plugins>:
+const SUREFIRE_SETUP = `Maven 3.8 runs no JUnit Jupiter test unless you add this to <build><plugins>:
   <plugin>
     <artifactId>maven-surefire-plugin</artifactId>
-    <version>3.5.4</version>
+    <version>3.6.1</version>
   </plugin>`;
 
 function mavenSetup(folder: string): string[] {

@@ -47,12 +47,11 @@ final class CallStack {
   /** Returns all such lines outside the adapter. */
   static List<String> listProgramLines() {
     Adapter adapter = Runner.current.adapter;
-    return WALKER.walk(
-        frames ->
-            frames
-                .filter(frame -> isOwn(frame) && !adapter.declares(frame.getClassName()))
-                .map(CallStack::lineOf)
-                .toList());
+    return WALKER.walk(frames ->
+        frames
+            .filter(frame -> isOwn(frame) && !adapter.declares(frame.getClassName()))
+            .map(CallStack::lineOf)
+            .toList());
   }
 
   /** A worker runs many tasks, so the line that has started it says nothing about this one. */
@@ -99,12 +98,11 @@ final class CallStack {
   /** Returns the class that asks, directly or through the JDK's own class loaders. */
   static Class<?> findUserOfLoader() {
     return WALKER
-        .walk(
-            frames ->
-                frames
-                    .<Class<?>>map(StackFrame::getDeclaringClass)
-                    .filter(type -> Loader.owns(type) || !isLoaderOrHook(type))
-                    .findFirst())
+        .walk(frames ->
+            frames
+                .<Class<?>>map(StackFrame::getDeclaringClass)
+                .filter(type -> Loader.owns(type) || !isLoaderOrHook(type))
+                .findFirst())
         .orElse(Object.class);
   }
 

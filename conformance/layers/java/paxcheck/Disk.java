@@ -157,24 +157,22 @@ final class Disk {
     noteChange(name);
     if (findOldFile(name) != null) {
       Path own = Path.of(locate(name));
-      bypassing(
-          () -> {
-            Files.delete(own);
-            return Files.createFile(own);
-          });
+      bypassing(() -> {
+        Files.delete(own);
+        return Files.createFile(own);
+      });
     }
   }
 
   void noteListing(String name) {
     Path folder = seenPathOf(name);
     if (Path.of(locate(name)).startsWith(root) && !isBypassed) {
-      bypassing(
-          () -> {
-            for (Path child : listReal(folder)) {
-              reveal(child);
-            }
-            return null;
-          });
+      bypassing(() -> {
+        for (Path child : listReal(folder)) {
+          reveal(child);
+        }
+        return null;
+      });
     }
   }
 
@@ -230,11 +228,10 @@ final class Disk {
   void copy(String name) {
     if (findOldFile(name) instanceof Path old) {
       Path own = Path.of(locate(name));
-      bypassing(
-          () -> {
-            Files.delete(own);
-            return Files.write(own, Files.readAllBytes(old));
-          });
+      bypassing(() -> {
+        Files.delete(own);
+        return Files.write(own, Files.readAllBytes(old));
+      });
       Runner.current.fileLog.addUnlisted();
     }
   }
@@ -244,11 +241,10 @@ final class Disk {
     hide(name);
     Path own = Path.of(locate(name));
     if (!bypassing(() -> Files.exists(own))) {
-      bypassing(
-          () -> {
-            Files.createDirectories(own.getParent());
-            return Files.writeString(own, text);
-          });
+      bypassing(() -> {
+        Files.createDirectories(own.getParent());
+        return Files.writeString(own, text);
+      });
       Runner.current.fileLog.addUnlisted();
     }
   }

@@ -42,12 +42,11 @@ public final class Hashes {
 
   static ClassTransform adding(ClassModel model) {
     ClassDesc owner = model.thisClass().asSymbol();
-    return ClassTransform.endHandler(
-        builder ->
-            builder
-                .withField(FIELD, CD_int, ACC_PRIVATE | ACC_TRANSIENT | ACC_SYNTHETIC)
-                .withMethodBody(
-                    "hashCode", MethodTypeDesc.of(CD_int), ACC_PUBLIC, code -> write(code, owner)));
+    return ClassTransform.endHandler(builder ->
+        builder
+            .withField(FIELD, CD_int, ACC_PRIVATE | ACC_TRANSIENT | ACC_SYNTHETIC)
+            .withMethodBody(
+                "hashCode", MethodTypeDesc.of(CD_int), ACC_PUBLIC, code -> write(code, owner)));
   }
 
   /** The JDK hashes objects as it boots, when it cannot load this class yet. */

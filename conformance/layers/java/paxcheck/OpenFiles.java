@@ -59,11 +59,10 @@ final class OpenFiles {
 
   /** The link to an old file counts as absent. */
   private static long sizeOf(Path path) {
-    return Disk.bypassing(
-        () ->
-            Files.isRegularFile(path, NOFOLLOW_LINKS) || Files.isDirectory(path, NOFOLLOW_LINKS)
-                ? Files.size(path)
-                : ABSENT);
+    return Disk.bypassing(() ->
+        Files.isRegularFile(path, NOFOLLOW_LINKS) || Files.isDirectory(path, NOFOLLOW_LINKS)
+            ? Files.size(path)
+            : ABSENT);
   }
 
   /** No call shows a write to a mapping, so no step can be cut or undone while there is one. */
@@ -193,15 +192,14 @@ final class OpenFiles {
   }
 
   private static boolean hasLinks(Path path) {
-    return Disk.bypassing(
-        () -> {
-          if (!Files.isDirectory(path, NOFOLLOW_LINKS)) {
-            return Files.isSymbolicLink(path);
-          }
-          try (Stream<Path> tree = Files.walk(path)) {
-            return tree.anyMatch(Files::isSymbolicLink);
-          }
-        });
+    return Disk.bypassing(() -> {
+      if (!Files.isDirectory(path, NOFOLLOW_LINKS)) {
+        return Files.isSymbolicLink(path);
+      }
+      try (Stream<Path> tree = Files.walk(path)) {
+        return tree.anyMatch(Files::isSymbolicLink);
+      }
+    });
   }
 
   void noteRemoved(String name) {

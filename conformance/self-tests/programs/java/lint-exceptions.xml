@@ -6,7 +6,9 @@
   <!-- Hooks are grouped by the part of the JDK that they change. -->
   <suppress files="Hooks\.java" checks="OverloadMethodsDeclarationOrder"/>
   <!-- A hook has the name of the method that it replaces. -->
-  <suppress files="InterfaceHooks\.java" checks="AbbreviationAsWordInName"/>
+  <suppress files="InterfaceHooks\.java" checks="AbbreviationAsWordInName|GoogleMethodName"/>
   <!-- The subjects are written as the programs that they stand for. -->
-  <suppress files="subjects" checks="AvoidStarImport|MissingJavadocType"/>
+  <suppress files="subjects" checks="AvoidStarImport|MissingJavadocType|PackageDeclaration"/>
+  <!-- The template is a folder of sources that needs no build. -->
+  <suppress files="(PaxosAdapter|ProgramTest|SampleNode)\.java" checks="PackageDeclaration"/>
 </suppressions>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The linters of the Java host, for the layer and its template. They must run on JDK 25. -->
+<!-- The linters of the Java layer, its template and its subjects. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>paxcheck</groupId>
@@ -19,7 +19,7 @@
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
             <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
+            <version>14.4.0</version>
           </dependency>
         </dependencies>
         <configuration>
@@ -35,7 +35,7 @@
         <configuration>
           <java>
             <googleJavaFormat>
-              <version>1.30.0</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
           </java>
         </configuration>

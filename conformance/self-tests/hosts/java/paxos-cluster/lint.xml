@@ -7,7 +7,6 @@
 
   <build>
     <plugins>
-      <!-- Later releases of google-java-format would reformat the host, which users have copied. -->
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
@@ -15,7 +14,7 @@
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
             <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
+            <version>14.4.0</version>
           </dependency>
         </dependencies>
         <configuration>
@@ -24,6 +23,7 @@
           <violationSeverity>warning</violationSeverity>
         </configuration>
       </plugin>
+      <!-- Later releases of google-java-format would reformat the host, which users have copied. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

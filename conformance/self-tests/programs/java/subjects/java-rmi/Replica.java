@@ -121,11 +121,10 @@ public class Replica extends UnicastRemoteObject implements Peer {
       return false;
     }
     learn(slot, value);
-    askAll(
-        peer -> {
-          peer.learn(slot, value);
-          return null;
-        });
+    askAll(peer -> {
+      peer.learn(slot, value);
+      return null;
+    });
     return true;
   }
 
