@@ -1,6 +1,6 @@
 module etcd-raft-node
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/etcd v0.0.0-20191023171146-3cf2f69b5738

@@ -1,7 +1,8 @@
 module etcd-raft-trace
 
-go 1.26
+go 1.27
 
-require go.etcd.io/raft/v3 v3.7.0
-
-require google.golang.org/protobuf v1.36.11
+require (
+	go.etcd.io/raft/v3 v3.7.0
+	google.golang.org/protobuf v1.36.12
+)

@@ -6,6 +6,7 @@
 //!
 //! `reconnected` is never called, because the driver protocol has no connections.
 mod disk;
+#[rustfmt::skip] // The host keeps the style of edition 2021, in which users have copied it.
 #[path = "../../../starters/cluster/rust/examples/paxos_node/host.rs"]
 mod host;
 mod members;
@@ -15,11 +16,11 @@ use disk::{Disk, Index};
 use host::{Host, Request};
 use members::{Configuration, Server};
 use omnipaxos::ballot_leader_election::Ballot;
-use omnipaxos::messages::{sequence_paxos::PaxosMsg, Message};
+use omnipaxos::messages::{Message, sequence_paxos::PaxosMsg};
 use omnipaxos::storage::{Entry, Snapshot};
-use omnipaxos::{util::LogEntry, OmniPaxos, ServerConfig};
+use omnipaxos::{OmniPaxos, ServerConfig, util::LogEntry};
 use serde::{Deserialize, Serialize};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 
 const TICK_MS: u64 = 100;

@@ -1,10 +1,10 @@
 //! A stop-sign ends an instance of the library, and the application must start the next.
 use crate::disk::{Disk, Index};
 use crate::host::{self, Host, Request};
-use crate::{name, number, Node, TICK_MS};
+use crate::{Node, TICK_MS, name, number};
 use omnipaxos::ClusterConfig;
 use serde::{Deserialize, Serialize};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// The library needs at least two.
 const MIN_MEMBERS: usize = 2;

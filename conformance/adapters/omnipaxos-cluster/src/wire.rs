@@ -2,7 +2,7 @@
 use crate::Command;
 use omnipaxos::messages::Message;
 use serde::Deserialize;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// Serde writes a variant as an object with one key or, if it has no data, as a string.
 fn variant(value: &Value) -> (&str, &Value) {

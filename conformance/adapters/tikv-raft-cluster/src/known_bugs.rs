@@ -1,6 +1,6 @@
 //! Workarounds for the bugs of 0.7.0 that ../../README.md describes. An option turns off each one.
 use crate::Node;
-use raft::{prelude::*, INVALID_ID, INVALID_INDEX};
+use raft::{INVALID_ID, INVALID_INDEX, prelude::*};
 
 const RESYNC_TIMEOUT_TICKS: usize = 10;
 

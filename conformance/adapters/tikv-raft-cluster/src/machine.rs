@@ -1,7 +1,7 @@
 //! The state machine, which is the set of executed requests, and its snapshots.
-use crate::{host::Host, members::is_change, Node};
+use crate::{Node, host::Host, members::is_change};
 use raft::prelude::*;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 impl Node {
     pub fn applied(&self) -> u64 {

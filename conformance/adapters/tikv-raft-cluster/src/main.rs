@@ -1,6 +1,7 @@
 //! A cluster adapter for TiKV's crate `raft` 0.7.0, with reads through the read index. Lease reads
 //! and asynchronous storage are not tested. ../../README.md lists the options, each of which
 //! exposes a bug of the library.
+#[rustfmt::skip] // The host keeps the style of edition 2021, in which users have copied it.
 #[path = "../../../starters/cluster/rust/examples/paxos_node/host.rs"]
 mod host;
 mod known_bugs;
@@ -11,8 +12,8 @@ mod timeout;
 mod wire;
 
 use host::{Host, Request};
-use raft::{prelude::*, StateRole, NO_LIMIT};
-use serde_json::{json, Value};
+use raft::{NO_LIMIT, StateRole, prelude::*};
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use store::Store;
 use timeout::TimeoutWatcher;

@@ -1,6 +1,6 @@
 //! Operator commands, and the changes of members that they cause.
 use crate::wire::name;
-use crate::{host::Host, Node};
+use crate::{Node, host::Host};
 use protobuf::Message as _;
 use raft::prelude::*;
 use serde_json::json;

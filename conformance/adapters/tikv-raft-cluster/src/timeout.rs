@@ -3,8 +3,8 @@
 use crate::{host::Host, store::Store};
 use raft::Raft;
 use slog::{Drain, Logger, Never, OwnedKVList, Record};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// Only the library's log shows every draw, since the term, role and timeout may all stay the same.
 #[derive(Clone, Default)]

@@ -1,6 +1,6 @@
 //! The library's ids and protobuf values as JSON.
 use raft::eraftpb::Message;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 pub fn name(id: u64) -> String {
     format!("n{id}")
