@@ -110,17 +110,16 @@ final class Disk {
   /** Follows old links one by one, since /dev/stdout is itself a link. */
   boolean isLinkToDevice(String name) {
     Path old = findOldFile(name);
-    return bypassing(
-        () -> {
-          Path path = old;
-          while (path != null && Files.isSymbolicLink(path)) {
-            path = path.resolveSibling(Files.readSymbolicLink(path));
-            if (Devices.isDevice(path.normalize().toString())) {
-              return true;
-            }
-          }
-          return false;
-        });
+    return bypassing(() -> {
+      Path path = old;
+      while (path != null && Files.isSymbolicLink(path)) {
+        path = path.resolveSibling(Files.readSymbolicLink(path));
+        if (Devices.isDevice(path.normalize().toString())) {
+          return true;
+        }
+      }
+      return false;
+    });
   }
 
   void noteReading(String name) {
