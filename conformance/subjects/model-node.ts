@@ -281,10 +281,10 @@ class ModelNode extends BaseNode<Message, Disk> {
 }
 
 /**
- * The number of distinct values in a test. Clients request two, and the test may ask one node for a
- * third.
+ * The most distinct values in a single-decree run, which has up to six requests. The leader would
+ * replace any further value by one that no client has requested.
  */
-const VALUE_COUNT = 3;
+const VALUE_COUNT = 6;
 
 /**
  * Creates nodes with the bug of the given mutant, or correct nodes for `reference`. Throws if the
