@@ -32,3 +32,9 @@ export async function storedSchedule(name: string, search: Search): Promise<Sche
   if (typeof schedule === 'string') throw new Error(`Cannot replay ${name}: ${schedule}`);
   return schedule;
 }
+
+/** A replay ignores the recording, which is most of a file. */
+export function withoutRecording(schedule: Schedule): Schedule {
+  const { failure: _failure, start: _start, steps: _steps, trace: _trace, ...rest } = schedule;
+  return rest;
+}

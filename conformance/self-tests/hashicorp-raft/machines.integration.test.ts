@@ -1,11 +1,13 @@
 /** Runs correct and faulty state machines in the hashicorp/raft adapter, with its default flags. */
 
 import { execSync } from 'node:child_process';
-import { cpSync, existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { numberRun } from '../../../src/drive/cluster/simulation/run-id.js';
-import { runPaxcheck } from '../../../src/testing/cli.js';
+import { readSchedule } from '../../../src/schedule/schedule-file.js';
+import type { Schedule } from '../../../src/schedule/schedule.js';
+import { type CliResult, runPaxcheck } from '../../../src/testing/cli.js';
+import { storedScheduleFile, withoutRecording } from '../../../src/testing/stored-schedule.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 
 const SOURCES = [
@@ -13,8 +15,15 @@ const SOURCES = [
   '../../adapters/hashicorp-raft',
   'testdata',
 ];
-const SEARCH =
-  'drive --role cluster --strict --threads 1 --timeout 20 --max-schedules 1 --shrink-runs 0';
+const DRIVE = 'drive --role cluster --strict --threads 1 --timeout 20';
+const SEARCH = ['--max-schedules=1', '--shrink-runs=0'];
+const RECORDING_SEARCH = [
+  '--max-schedules=1',
+  '--random-runs=300',
+  '--actions=150',
+  '--shrink-runs=100',
+  '--shrink-seconds=300',
+];
 
 const isInstalled = existsSync(
   new URL('../../adapters/hashicorp-raft/build/node', import.meta.url),
@@ -35,11 +44,16 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
       execSync('go run ./repeatable build -buildvcs=false -o node.exe .', { cwd });
     }, 300_000);
 
-    const drive = (variant: string, runsOption: string) =>
-      runPaxcheck([...SEARCH.split(' '), runsOption, '--', './node.exe'], {
+    const drive = (variant: string, ...options: string[]) =>
+      runPaxcheck([...DRIVE.split(' '), ...options, '--', './node.exe'], {
         cwd,
         env: { VARIANT: variant },
       });
+
+    function expectFailure(result: CliResult, cause: RegExp, exitCode: number): void {
+      expect(result.stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
+      expect(result.status).toBe(exitCode);
+    }
 
     it('has its results compared by content', () => {
       const command = 'go run ./repeatable test -vet=off -v -run TestResultContent .';
@@ -47,7 +61,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
     });
 
     it.each(['correct', 'Snapshot is put off'])('conforms: %s', (variant) => {
-      const result = drive(variant, '--random-runs=30');
+      const result = drive(variant, ...SEARCH, '--random-runs=30');
       expect(result).toMatchObject({ status: 0 });
       expect(result.stdout).not.toContain('not deterministic');
     });
@@ -55,33 +69,32 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
     it.each([
       ['clock in an error', /\[same-commands\]/, 1, '--random-runs=0'],
       ['Snapshot fails', /Snapshot failed .* busy/, 4, '--random-runs=100'],
-      [
-        'Persist fails',
-        /Persist failed.* cannot encode/,
-        4,
-        `--run=${numberRun({ kind: 'deposed' })}`,
-      ],
-      ['Persist cancels', /Persist cancelled/, 4, `--run=${numberRun({ kind: 'deposed' })}`],
-      // No run can be named, because the failing one depends on the order of Go's maps.
+      // No schedule can be stored, because the failure depends on the order of Go's maps.
       ['Persist loops twice', /\[snapshots-agree\]/, 1, '--random-runs=100'],
-      ['Restore fails', /Restore cannot read/, 4, `--run=${numberRun({ kind: 'deposed' })}`],
-      [
-        'Restore needs a used machine',
-        /Restore cannot read/,
-        4,
-        `--run=${numberRun({ kind: 'aimed', index: 2 })}`,
-      ],
-      [
-        'Restore keeps old keys',
-        /\[snapshots-agree\]/,
-        1,
-        `--run=${numberRun({ kind: 'aimed', index: 2 })}`,
-      ],
       ['Restore keeps a cache', /\[same-commands\]/, 1, '--random-runs=100'],
     ])('fails: %s', (variant, cause, exitCode, runsOption) => {
-      const { status, stdout } = drive(variant, runsOption);
-      expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
-      expect(status).toBe(exitCode);
+      expectFailure(drive(variant, ...SEARCH, runsOption), cause, exitCode);
     });
+
+    it.each([
+      ['Persist fails', /Persist failed.* cannot encode/, 4],
+      ['Persist cancels', /Persist cancelled/, 4],
+      ['Restore fails', /Restore cannot read/, 4],
+      ['Restore needs a used machine', /Restore cannot read/, 4],
+      ['Restore keeps old keys', /\[snapshots-agree\]/, 1],
+    ])(
+      'fails in a replay: %s',
+      { tags: 'replays', timeout: 600_000 },
+      async (variant, cause, exitCode) => {
+        const name = variant.toLowerCase().replaceAll(' ', '-');
+        const file = await storedScheduleFile(`hashicorp-raft/${name}`, () => {
+          const saved = join(cwd, `${name}.json`);
+          expectFailure(drive(variant, ...RECORDING_SEARCH, '--save', saved), cause, exitCode);
+          return withoutRecording(readSchedule(readFileSync(saved, 'utf8')) as Schedule);
+        });
+        expectFailure(drive(variant, '--replay', file), cause, exitCode);
+        expect(drive('correct', '--replay', file)).toMatchObject({ status: 0 });
+      },
+    );
   },
 );

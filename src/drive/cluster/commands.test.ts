@@ -7,8 +7,7 @@ import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import { driveClusterModule } from './search/drive.js';
-import { numberRun } from './simulation/run-id.js';
-import { simulateRun } from './simulation/simulator.js';
+import { expectPinnedBug } from './testing/pinned-bugs.js';
 
 const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', {
@@ -53,6 +52,25 @@ test.each([
   expect(drive({ ...reconfiguringModule(), ...fields } as NodeModule)).rejects.toThrow(cause),
 );
 
+test.each([
+  ['changes-too-early', /configuration-of-slot/, true],
+  ['keeps-phase-1', /accept-has-quorum/, false],
+  ['counts-removed-votes', /decision-has-quorum/, false],
+  ['snapshot-lacks-configuration', /configuration-of-slot|has-quorum/, false],
+] as const)('the bug %s first violates %s', { tags: 'replays' }, (bug, rule, isEven) =>
+  expectPinnedBug(
+    `reconfiguration/${bug}`,
+    {
+      faulty: () => reconfiguringModule(bug),
+      correct: reconfiguringModule,
+      kind: 'timed',
+      isEven,
+      options: { quietSteps: 0, actions: 300 },
+    },
+    ({ findings: [finding] }) => expect(finding?.cause ?? finding?.rule).toMatch(rule),
+  ),
+);
+
 describe('a search with commands', { tags: 'long' }, () => {
   test('passes the correct node, and says what it reached', async () => {
     const report = await drive(reconfiguringModule(), {
@@ -64,21 +82,6 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(report.notChecked.filter((text) => /command|member|spare/.test(text))).toEqual([
       expect.stringMatching(/^recovery from some stalls/),
     ]);
-  });
-
-  test.each([
-    ['changes-too-early', 'configuration-of-slot', numberRun({ kind: 'timed', isEven: true })],
-    ['keeps-phase-1', 'accept-has-quorum', numberRun({ kind: 'timed' })],
-    ['counts-removed-votes', 'decision-has-quorum', numberRun({ kind: 'timed', index: 1 })],
-    [
-      'snapshot-lacks-configuration',
-      'configuration-of-slot|has-quorum',
-      numberRun({ kind: 'timed', index: 1 }),
-    ],
-  ] as const)('finds the bug %s', async (bug, rule, run) => {
-    const harness = await createHarnessOf(5, reconfiguringModule(bug), { quietSteps: 0 });
-    const { cluster } = await simulateRun(harness, { runs: 1, sizes: [3, 5], evenSize: 4 }, run);
-    expect(cluster.recorder.firstViolation?.rule).toMatch(new RegExp(rule));
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {

@@ -15,7 +15,7 @@ import { readingsOf } from './cut-steps.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import { driveClusterModule } from './search/drive.js';
-import { numberRun } from './simulation/run-id.js';
+import { searchForVerdict } from './testing/pinned-bugs.js';
 
 type Disk = Record<string, unknown>;
 type Subject = (store: StateStore) => NodeModule;
@@ -151,15 +151,12 @@ test(
       withStorage(trimmingLog, {
         halfway: (before, after) => ({ ...after, trimmedUpto: before.trimmedUpto }),
       });
-    const report = await drive(trimsFirst(), {
-      seed: 1,
-      run: numberRun({ kind: 'deposed', index: 1 }),
-      actions: 150,
-      quietSteps: 0,
-      ...withoutSearchForHarm(),
+    const report = await searchForVerdict('unsafe', {
+      faulty: trimsFirst,
+      kind: 'deposed',
+      options: { ...SHORT, actions: 150, quietSteps: 0, ...withoutSearchForHarm() },
     });
     const finding = report.findings[0]!;
-    expect(report.verdict).toBe('unsafe');
     expect(finding.actions.flatMap((action) => cutOf(action) ?? [])).toEqual([2]);
     expect(finding.actions.length).toBeLessThan(30);
     expect(finding.notRecorded).toBeUndefined();

@@ -4,9 +4,8 @@ import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { singleRoleProfileOf } from '../adapter/profiles.js';
-import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
-import { numberRun } from './simulation/run-id.js';
+import { type PinnedBug, expectPinnedBug } from './testing/pinned-bugs.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'raft', {
@@ -53,7 +52,12 @@ const without = (module: NodeModule, ...kinds: string[]): NodeModule => ({
 });
 
 describe('whole-log clusters', () => {
-  const LOWERING_RUN = numberRun({ kind: 'rivals' });
+  const LOWERED_COMMIT_INDEX: PinnedBug = {
+    faulty: () => raftModule('right', { profile: 'whole-log', lowersCommitIndex: true }),
+    correct: wholeLogRaft,
+    kind: 'rivals',
+    options: { nodes: 3 },
+  };
 
   test('a correct node conforms, and gets no reads unless it asks for them', async () => {
     const { verdict, reached } = await search(wholeLogRaft(), { schedules: 10 });
@@ -61,13 +65,14 @@ describe('whole-log clusters', () => {
     expect(reached.reads).toBeUndefined();
   });
 
-  test('a commit index that decreases deviates, and its schedule replays', async () => {
-    const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
-    const failure = { verdict: 'deviates', findings: [{ rule: 'decided-only-grows' }] };
-    const report = await search(mutant, { run: LOWERING_RUN });
-    expect(report).toMatchObject(failure);
-    expect(await replay(mutant, report.findings[0]!.actions)).toMatchObject(failure);
-  });
+  test('a commit index that decreases deviates', { tags: 'replays' }, () =>
+    expectPinnedBug('whole-log/lowers-commit-index', LOWERED_COMMIT_INDEX, (report) =>
+      expect(report).toMatchObject({
+        verdict: 'deviates',
+        findings: [{ rule: 'decided-only-grows' }],
+      }),
+    ),
+  );
 
   test('complete promises must occur, unless the adapter withdraws the declaration', async () => {
     const silent = without(wholeLogRaft(), 'promise');
@@ -77,28 +82,28 @@ describe('whole-log clusters', () => {
     expect((await search(silent)).verdict).toBe('conforms');
   });
 
-  test('the declared activation reaches the header of a trace', async () => {
-    const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
-    const { findings } = await search(
-      { ...mutant, activation: 'commit' },
-      { run: LOWERING_RUN, shrinkRuns: 0 },
+  test('the declared activation reaches the header of a trace', { tags: 'replays' }, () => {
+    const faulty = (): NodeModule => ({ ...LOWERED_COMMIT_INDEX.faulty(), activation: 'commit' });
+    return expectPinnedBug(
+      'whole-log/declared-activation',
+      { ...LOWERED_COMMIT_INDEX, faulty },
+      ({ findings }) => expect(findings[0]!.trace).toContain('"activation":"commit"'),
     );
-    expect(findings[0]!.trace).toContain('"activation":"commit"');
   });
 
-  test('a truncated vote is unsafe, and its schedule replays', async () => {
-    const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
-    const report = await search(wholeLogRaft('truncates-on-append'), {
-      run: numberRun({ kind: 'timed' }),
-      shrinkRuns: 300,
-    });
-    expect(report).toMatchObject(failure);
-    expect(
-      await search(wholeLogRaft('truncates-on-append'), {
-        replay: recordedScheduleOf(report.findings[0]!, report),
-      }),
-    ).toMatchObject(failure);
-  });
+  test('a truncated vote is unsafe', { tags: 'replays' }, () =>
+    expectPinnedBug(
+      'whole-log/truncates-on-append',
+      {
+        faulty: () => wholeLogRaft('truncates-on-append'),
+        correct: wholeLogRaft,
+        kind: 'timed',
+        options: { nodes: 3 },
+      },
+      (report) =>
+        expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] }),
+    ),
+  );
 
   test.each([
     [['accept', 'accepted'], 'agreement was not tested'],
@@ -198,17 +203,19 @@ describe.each(['multi', 'whole-log'] as const)('reads under %s', (profile) => {
     expect((await search(withSlots)).notChecked.join()).not.toContain(untested);
   });
 
-  test("a deposed leader's local read is unsafe, and its schedule replays", async () => {
-    const stale = (): NodeModule => raftModule('right', { profile, reads: 'local' });
-    const failure = { verdict: 'unsafe', findings: [{ rule: 'read-is-fresh' }] };
-    const run = {
-      multi: numberRun({ kind: 'rolling' }),
-      'whole-log': numberRun({ kind: 'timed', index: 11 }),
-    }[profile];
-    const report = await search(stale(), { run });
-    expect(report).toMatchObject(failure);
-    expect(await replay(stale(), report.findings[0]!.actions)).toMatchObject(failure);
-  });
+  test("a deposed leader's local read is unsafe", { tags: 'replays' }, () =>
+    expectPinnedBug(
+      `raft/reads-locally-under-${profile}`,
+      {
+        faulty: () => raftModule('right', { profile, reads: 'local' }),
+        correct: confirming,
+        kind: 'rolling',
+        options: { nodes: 3 },
+      },
+      (report) =>
+        expect(report).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'read-is-fresh' }] }),
+    ),
+  );
 
   test('without replies to writes, the report says what reads were not compared with', async () => {
     const { notChecked } = await search(without(confirming(), 'returned'), { runs: 5 });

@@ -1,13 +1,13 @@
 // `npm run compare -- --only mutants` scores how soon a search finds the unsafe mutants.
 
 import { beforeAll, expect, test } from 'vitest';
-import { numberRun } from '../../../../src/drive/cluster/simulation/run-id.js';
+import type { RunKind } from '../../../../src/drive/cluster/simulation/run-id.js';
+import { expectPinnedBug } from '../../../../src/drive/cluster/testing/pinned-bugs.js';
 import {
   type ClusterModule,
   driveClusterModule,
   DriverError,
 } from '../../../../src/drive/drive.js';
-import { setupOf } from '../../../../src/schedule/schedule.js';
 import { KNOWN_UNSAFE } from './known-unsafe.js';
 import { type MutatedSubject, mutateNode, NODE_SUBJECTS } from './subjects.js';
 
@@ -48,67 +48,24 @@ test.each(['`vote?.value` -> `vote.value`', '`pending.length > 0` -> `pending.le
   },
 );
 
-test.each([
-  [
-    'raft-node',
-    'does not save its log',
-    '`{host.save({ log });}` -> `{}`',
-    numberRun({ kind: 'timed', index: 17 }),
-  ],
-  [
-    'raft-node',
-    'does not save its vote',
-    '`{host.save({ votedFor });}` -> `{}`',
-    numberRun({ kind: 'aimed', index: 52 }),
-  ],
-  [
-    'raft-node',
-    "keeps its followers' old progress",
-    '`{matched.clear();}` -> `{}`',
-    numberRun({ kind: 'aimed', index: 36 }),
-  ],
+test.each<[string, string, string, RunKind]>([
+  ['raft-node', 'does not save its log', '`{host.save({ log });}` -> `{}`', 'timed'],
+  ['raft-node', 'does not save its vote', '`{host.save({ votedFor });}` -> `{}`', 'aimed'],
+  ['raft-node', "keeps its followers' old progress", '`{matched.clear();}` -> `{}`', 'aimed'],
   [
     'raft-node',
     'commits an entry of an earlier term',
     '`termBefore(length) === term` -> `true`',
-    numberRun({ kind: 'timed', index: 7 }),
+    'timed',
   ],
-  [
-    'raft-node',
-    'takes half for a quorum',
-    '-> `2 * count >= host.nodes.length`',
-    numberRun({ kind: 'rivals' }),
-  ],
-  [
-    'raft-node',
-    'votes for its rival too',
-    '`{voteFor(host.id);}` -> `{}`',
-    numberRun({ kind: 'rivals', index: 14 }),
-  ],
-  [
-    'multi-paxos-node',
-    'needs no quorum',
-    '`2 * count > size` -> `true`',
-    numberRun({ kind: 'timed' }),
-  ],
-  [
-    'multi-paxos-node',
-    'takes half for a quorum',
-    '-> `2 * count >= size`',
-    numberRun({ kind: 'rivals' }),
-  ],
-])('a %s that %s is unsafe, also in a replay', async (name, _, change, run) => {
-  const module = mutantOf(name, change);
-  const { verdict, findings } = await driveClusterModule(module, name, { run, shrinkRuns: 0 });
-  expect(verdict).toBe('unsafe');
-  const finding = findings[0]!;
-  const replayed = await driveClusterModule(module, name, {
-    replay: {
-      format: 'paxcheck-schedule',
-      version: 1,
-      ...setupOf(finding),
-      actions: finding.actions,
-    },
-  });
-  expect(replayed.verdict).toBe('unsafe');
-});
+  ['raft-node', 'takes half for a quorum', '-> `2 * count >= host.nodes.length`', 'rivals'],
+  ['raft-node', 'votes for its rival too', '`{voteFor(host.id);}` -> `{}`', 'rivals'],
+  ['multi-paxos-node', 'needs no quorum', '`2 * count > size` -> `true`', 'timed'],
+  ['multi-paxos-node', 'takes half for a quorum', '-> `2 * count >= size`', 'rivals'],
+])('a %s that %s is unsafe', { tags: 'replays' }, (name, bug, change, kind) =>
+  expectPinnedBug(
+    `${name}/${bug.replaceAll(/\W+/g, '-')}`,
+    { faulty: () => mutantOf(name, change), correct: () => nodes[name]!.load(), kind },
+    ({ verdict }) => expect(verdict).toBe('unsafe'),
+  ),
+);

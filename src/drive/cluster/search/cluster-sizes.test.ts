@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { fastNode } from '../../../../conformance/subjects/fast/node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
@@ -157,12 +158,25 @@ function failingAmongFour(atRequests: boolean): NodeModule {
   };
 }
 
-const FAILING_RUN = { runs: 1, run: numberRun({ kind: 'leaderships', index: 6 }), actions: 200 };
+/** Returns the options of the first run that restarts a node in Fast Paxos's second suite. */
+async function findFailingRun(): Promise<DriveClusterOptions> {
+  for (let index = 0; index < 50; index++) {
+    const options = { runs: 1, run: numberRun({ kind: 'leaderships', index }), actions: 200 };
+    try {
+      await drive(failingAmongFour(false), options);
+    } catch (error) {
+      if (error instanceof NodeFailure) return options;
+      throw error;
+    }
+  }
+  throw new Error('No run restarts one of four nodes');
+}
 
 test("--run K repeats a failure of Fast Paxos's second suite", async () => {
-  await expect(drive(failingAmongFour(false), FAILING_RUN)).rejects.toMatchObject({
+  const options = await findFailingRun();
+  await expect(drive(failingAmongFour(false), options)).rejects.toMatchObject({
     report: {
-      findings: [{ rule: 'assertion', nodes: 4, simulatedRun: FAILING_RUN.run }],
+      findings: [{ rule: 'assertion', nodes: 4, simulatedRun: options.run }],
       next: expect.arrayContaining([expect.stringContaining('use --nodes 3.')]),
     },
   });
@@ -171,7 +185,7 @@ test("--run K repeats a failure of Fast Paxos's second suite", async () => {
 test.each([false, true])(
   '--nodes 3, which that report advises, keeps the run at three nodes (requests fail: %s)',
   async (atRequests) => {
-    const options = { ...FAILING_RUN, nodes: 3 };
+    const options = { ...(await findFailingRun()), nodes: 3 };
     const { report, sizes } = await drive(failingAmongFour(atRequests), options);
     expect([report.findings, sizes]).toEqual([[], [3]]);
   },

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type FastNodeBug, fastNode } from '../../../../conformance/subjects/fast/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { numberRun } from '../simulation/run-id.js';
+import { expectPinnedBug } from '../testing/pinned-bugs.js';
 import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
@@ -108,22 +108,31 @@ describe('Fast Paxos clusters', () => {
     },
   );
 
-  it.each<[FastNodeBug, string, DriveClusterOptions]>([
-    ['F1', 'decision-has-quorum', {}],
-    [
-      'F2',
-      'accept-takes-highest-vote',
-      { nodes: 4, seed: 1, run: numberRun({ kind: 'rolling', index: 1 }) },
-    ],
-    ['F3', 'one-vote-per-ballot', {}],
-  ])(
-    '%s is unsafe and violates %s',
-    { tags: 'long', timeout: 120_000 },
-    async (bug, rule, options) => {
-      expect(
-        await driveClusterModule(fastNode(bug), bug, { shrinkRuns: 50, ...options }),
-      ).toMatchObject({ verdict: 'unsafe', findings: [{ rule, verdict: 'unsafe' }] });
-    },
+  it.each<[FastNodeBug, string]>([
+    ['F1', 'decision-has-quorum'],
+    ['F3', 'one-vote-per-ballot'],
+  ])('%s is unsafe and violates %s', { tags: 'long', timeout: 120_000 }, async (bug, rule) => {
+    expect(await driveClusterModule(fastNode(bug), bug, { shrinkRuns: 50 })).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule, verdict: 'unsafe' }],
+    });
+  });
+
+  it('F2 is unsafe and violates accept-takes-highest-vote', { tags: 'replays' }, () =>
+    expectPinnedBug(
+      'fast/F2',
+      {
+        faulty: () => fastNode('F2'),
+        correct: () => fastNode('right'),
+        kind: 'rolling',
+        options: { nodes: 4 },
+      },
+      (report) =>
+        expect(report).toMatchObject({
+          verdict: 'unsafe',
+          findings: [{ rule: 'accept-takes-highest-vote', verdict: 'unsafe' }],
+        }),
+    ),
   );
 
   it.runIf(RUN_SLOW_TESTS)(

@@ -15,7 +15,8 @@ import {
   driveClusterModule,
 } from '../../drive.js';
 import { openHosts } from '../hosts.js';
-import { numberRun } from '../simulation/run-id.js';
+import type { RunKind } from '../simulation/run-id.js';
+import { expectPinnedBug } from '../testing/pinned-bugs.js';
 import { runClusterSuite } from './search.js';
 
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
@@ -42,16 +43,7 @@ describe('register clusters', () => {
     expect([...operationTypes].sort()).toEqual(['', 'compare-and-set', 'read', 'write']);
   });
 
-  const BUGS: readonly { bug: RegisterBug; rule: string; run?: number }[] = [
-    // The schedules that precede all simulated runs expose the first two.
-    { bug: 'prunes-promise', rule: 'promise-kept' },
-    { bug: 'stale-ballot', rule: 'promise-reports-highest-vote' },
-    { bug: 'reads-dirty', rule: 'linearizable', run: numberRun({ kind: 'timed', index: 8 }) },
-    { bug: 'any-value', rule: 'linearizable', run: numberRun({ kind: 'aimed', index: 1 }) },
-    { bug: 'applies-twice', rule: 'linearizable', run: numberRun({ kind: 'aimed', index: 3 }) },
-  ];
-  test.each(BUGS)('$bug is unsafe and violates $rule', async ({ bug, rule, run }) => {
-    const report = await driveNodes(registerModule(bug), { ...BUG_BOUNDS, run });
+  async function expectViolation(report: ClusterReport, rule: string): Promise<void> {
     expect(report.verdict).toBe('unsafe');
     expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
       rule,
@@ -62,7 +54,27 @@ describe('register clusters', () => {
     expect(savedTraces[0]!.header).toMatchObject({ profile: 'register', since: 0 });
     expect(savedTraces[0]!.header).not.toHaveProperty('x-register');
     expect(await checkAll(savedTraces)).toMatchObject([{ verdict: 'unsafe' }]);
-  });
+  }
+
+  // The schedules that precede all simulated runs expose these.
+  test.each<[RegisterBug, string]>([
+    ['prunes-promise', 'promise-kept'],
+    ['stale-ballot', 'promise-reports-highest-vote'],
+  ])('%s is unsafe and violates %s', async (bug, rule) =>
+    expectViolation(await driveNodes(registerModule(bug), BUG_BOUNDS), rule),
+  );
+
+  test.each<[RegisterBug, RunKind]>([
+    ['reads-dirty', 'timed'],
+    ['any-value', 'aimed'],
+    ['applies-twice', 'aimed'],
+  ])('%s is unsafe and violates linearizable', { tags: 'replays' }, (bug, kind) =>
+    expectPinnedBug(
+      `register/${bug}`,
+      { faulty: () => registerModule(bug), correct: registerModule, kind },
+      (report) => expectViolation(report, 'linearizable'),
+    ),
+  );
 
   test.each<[string, readonly (string | undefined)[]]>([
     ['writes', ['write']],

@@ -3,18 +3,26 @@ import { modelNode } from '../../../../conformance/subjects/model-node.js';
 import { NODE_VARIANTS } from '../../../../conformance/subjects/node-habits.js';
 import { type NodeBug, nodeModule } from '../../../../conformance/subjects/node.js';
 import {
+  createHarnessOf,
   reportingOnlyDecisions,
-  withoutSearchForHarm,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Schedule } from '../../../schedule/schedule.js';
+import { storedSchedule } from '../../../testing/stored-schedule.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import { numberRun } from '../simulation/run-id.js';
+import type { RunKind } from '../simulation/run-id.js';
+import {
+  type PinnedBug,
+  expectPinnedBug,
+  findSchedule,
+  searchForVerdict,
+} from '../testing/pinned-bugs.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
 import { type DriveClusterOptions, driveClusterModule } from './drive.js';
+import { runClusterSuite } from './search.js';
 
 const driveNodes = (
   module: NodeModule,
@@ -24,6 +32,33 @@ const driveNodes = (
 
 const scheduleOf = (report: ClusterReport): Schedule =>
   recordedScheduleOf(report.findings[0]!, report);
+
+const pinned = (bug: NodeBug, kind: RunKind, options: DriveClusterOptions = {}): PinnedBug => ({
+  faulty: () => nodeModule(bug),
+  correct: () => nodeModule('right'),
+  kind,
+  options,
+});
+
+/** Shrinks a stored run of the bug, which is kept at its full length. The report must pass `check`. */
+async function expectShrunkRun(
+  bug: NodeBug,
+  kind: RunKind,
+  check: (report: ClusterReport) => void,
+): Promise<void> {
+  async function shrinkAndCheck({ nodes, seed, actions }: Schedule): Promise<void> {
+    const { hosts, disks } = await createHarnessOf(nodes, nodeModule(bug));
+    const options = { nodes, seed, schedules: 0, runs: 0, shrinkRuns: 400, firstRun: actions };
+    const report = await runClusterSuite(hosts, disks, options);
+    check(report);
+    expect(report.findings[0]!.actions.length).toBeLessThan(actions.length);
+  }
+
+  const search = pinned(bug, kind, { shrinkRuns: 0 });
+  await shrinkAndCheck(
+    await storedSchedule(`modules/unshrunk/${bug}`, () => findSchedule(search, shrinkAndCheck)),
+  );
+}
 
 describe('cluster suite: a correct node', () => {
   test(
@@ -111,19 +146,7 @@ describe('cluster suite: a correct node', () => {
 });
 
 describe('cluster suite: nodes with a bug', () => {
-  const BUGS: readonly [NodeBug, string, DriveClusterOptions][] = [
-    ['forgets-promise', 'restart-remembers', {}],
-    [
-      'counts-twice',
-      'decision-has-quorum',
-      { seed: 2, run: numberRun({ kind: 'aimed', index: 2 }), proposals: 1, crashes: 0 },
-    ],
-    ['own-value', 'accept-takes-highest-vote', {}],
-    ['minority', 'decision-has-quorum', { seed: 2, run: numberRun({ kind: 'aimed' }) }],
-    ['invents', 'decision-has-quorum', {}],
-  ];
-  test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule, options) => {
-    const report = await driveNodes(nodeModule(bug), options);
+  function expectShortViolation(report: ClusterReport, rule: string): void {
     expect(report).toMatchObject({
       verdict: 'unsafe',
       tested: true,
@@ -138,7 +161,24 @@ describe('cluster suite: nodes with a bug', () => {
     expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
     // The last action must be the one that does the harm, or else causes the violating event.
     expect(events[(harm?.observed ? harm.line : line!) - 1]!.action).toBe(actions.length - 1);
+  }
+
+  test.each<[NodeBug, string]>([
+    ['forgets-promise', 'restart-remembers'],
+    ['own-value', 'accept-takes-highest-vote'],
+    ['invents', 'decision-has-quorum'],
+  ])('%s is unsafe and violates %s', async (bug, rule) => {
+    expectShortViolation(await driveNodes(nodeModule(bug)), rule);
   });
+
+  test.each<[NodeBug, DriveClusterOptions]>([
+    ['counts-twice', { proposals: 1, crashes: 0 }],
+    ['minority', {}],
+  ])('%s is unsafe and violates decision-has-quorum', { tags: 'replays' }, (bug, options) =>
+    expectPinnedBug(`node/${bug}`, pinned(bug, 'aimed', options), (report) =>
+      expectShortViolation(report, 'decision-has-quorum'),
+    ),
+  );
 
   test('keeps searching past harmless violations until nodes that share ballots decide two values [agreement]', async () => {
     const report = await driveNodes(nodeModule('shares-ballots'), { schedules: 300 });
@@ -166,52 +206,67 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  const STALE_STATE_BUGS: readonly [NodeBug, string, number][] = [
-    ['keeps-votes', 'decision-has-quorum', numberRun({ kind: 'leaderships', index: 7 })],
-    ['keeps-promises', 'accept-has-quorum', numberRun({ kind: 'timed' })],
-  ];
-  test.each(STALE_STATE_BUGS)(
+  test.each<[NodeBug, string, RunKind]>([
+    ['keeps-votes', 'decision-has-quorum', 'leaderships'],
+    ['keeps-promises', 'accept-has-quorum', 'timed'],
+  ])(
     '%s: state carried into the next ballot is unsafe and violates %s',
-    async (bug, rule, run) => {
-      const report = await driveNodes(nodeModule(bug), { run, shrinkRuns: 30 });
-      expect(report.verdict).toBe('unsafe');
-      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-    },
+    { tags: 'replays' },
+    (bug, rule, kind) =>
+      expectPinnedBug(`node/${bug}`, pinned(bug, kind), (report) => {
+        expect(report.verdict).toBe('unsafe');
+        expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+      }),
   );
 
-  test('ballots with few voters catch mutant L2, which adds up votes for a value across ballots', async () => {
-    expect(
-      await driveNodes(modelNode('L2'), {
-        run: numberRun({ kind: 'aimed', index: 28 }),
-        shrinkRuns: 30,
-      }),
-    ).toMatchObject({ verdict: 'unsafe' });
+  test(
+    'mutant L2, which adds up votes for a value across ballots, is unsafe',
+    { tags: 'replays' },
+    () =>
+      expectPinnedBug(
+        'node/L2',
+        { faulty: () => modelNode('L2'), correct: () => modelNode('reference'), kind: 'aimed' },
+        (report) => expect(report).toMatchObject({ verdict: 'unsafe' }),
+      ),
+  );
+
+  test.each<NodeBug>(['ballots-as-text', 'stores-as-text'])(
+    '%s is unsafe with two-digit ballots',
+    { tags: 'replays' },
+    (bug) =>
+      expectPinnedBug(`node/${bug}`, pinned(bug, 'aimed'), (report) =>
+        expect(report).toMatchObject({ verdict: 'unsafe' }),
+      ),
+  );
+
+  test('simulated runs reach two-digit ballots', async () => {
+    const options = { shrinkRuns: 0 };
+    const { findings } = await searchForVerdict(
+      'unsafe',
+      pinned('ballots-as-text', 'aimed', options),
+    );
+    expect(findings[0]!.trace).toMatch(/"ballot":\[?\d\d/);
   });
 
-  test.each<[NodeBug, number]>([
-    ['ballots-as-text', numberRun({ kind: 'aimed', index: 15 })],
-    ['stores-as-text', numberRun({ kind: 'aimed', index: 12 })],
-  ])('simulated runs reach two-digit ballots, in which %s is unsafe', async (bug, run) => {
-    expect(await driveNodes(nodeModule(bug), { run, ...withoutSearchForHarm() })).toMatchObject({
-      verdict: 'unsafe',
-    });
-  });
-
-  test('a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]', async () => {
-    const report = await driveNodes(nodeModule('overwrites'), {
-      run: numberRun({ kind: 'overtaking', index: 1 }),
-      shrinkRuns: 150,
-    });
-    expect(report).toMatchObject({
+  describe('a node that overwrites its higher vote [promise-reports-highest-vote]', () => {
+    const failure = {
       verdict: 'unsafe',
       findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }],
-    });
+    };
+
+    test('is exposed as unsafe by a late vote', { tags: 'replays' }, () =>
+      expectPinnedBug('node/overwrites', pinned('overwrites', 'overtaking'), (report) =>
+        expect(report).toMatchObject(failure),
+      ),
+    );
+
     // Shrinking only removes actions, so the bound holds for a run that needs few proposals.
-    const { findings } = await driveNodes(nodeModule('overwrites'), {
-      run: numberRun({ kind: 'leaderships', index: 7 }),
-    });
-    expect(findings).toMatchObject([{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }]);
-    expect(findings[0]!.actions.length).toBeLessThanOrEqual(16);
+    test('has a run that shrinks to 16 actions', { tags: 'replays' }, () =>
+      expectShrunkRun('overwrites', 'leaderships', (report) => {
+        expect(report).toMatchObject(failure);
+        expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(16);
+      }),
+    );
   });
 
   test.each(['decision-on-disk', 'decision-told-on'])(
@@ -255,12 +310,6 @@ describe('cluster suite: nodes with a bug', () => {
         ],
       });
       expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
-      // Shrinking only removes actions, and a run that loses its accepts needs eight: the request,
-      // two prepares, two promises, two lost accepts and the liveness phase.
-      const lostAccepts = await driveNodes(nodeModule('never-retries'), {
-        run: numberRun({ kind: 'timed', index: 2 }),
-      });
-      expect(lostAccepts.findings[0]!.actions.length).toBeLessThanOrEqual(8);
       expect(
         await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
       ).toMatchObject({ verdict: 'conforms' });
@@ -275,6 +324,15 @@ describe('cluster suite: nodes with a bug', () => {
         bounds: { replayed: report.findings[0]!.actions.length },
       });
     },
+  );
+
+  // Shrinking only removes actions, and a run that loses its accepts needs eight: the request,
+  // two prepares, two promises, two lost accepts and the liveness phase.
+  test('never-retries: a stuck run shrinks to eight actions', { tags: 'replays' }, () =>
+    expectShrunkRun('never-retries', 'timed', ({ findings }) => {
+      expect(findings).toMatchObject([{ rule: 'stuck' }]);
+      expect(findings[0]!.actions.length).toBeLessThanOrEqual(8);
+    }),
   );
 
   test.each<[NodeBug, string, number]>([
@@ -551,10 +609,12 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         state: () => node.state!(),
       };
     };
-    const report = await driveNodes(
-      { ...module, createNode },
-      { run: numberRun({ kind: 'rolling', index: 2 }) },
-    );
+    // Only a search repeats a failing run to see whether it differs.
+    const report = await searchForVerdict('deviates', {
+      faulty: () => ({ ...module, createNode }),
+      kind: 'rolling',
+      options: { shrinkRuns: 400 },
+    });
     expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
     expect(report.findings[0]).not.toHaveProperty('differs');
   });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { type RaftBug, raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { driveClusterModule } from '../search/drive.js';
-import { numberRun } from './run-id.js';
+import { type BugSearch, expectPinnedBug } from '../testing/pinned-bugs.js';
 
-const FAILING_RUNS: Record<Exclude<RaftBug, 'right'>, number> = {
-  'elects-stale-log': numberRun({ kind: 'leaderships', isEven: true }),
-  'truncates-on-append': numberRun({ kind: 'timed' }),
-  'commits-unmatched': numberRun({ kind: 'leaderships' }),
-  'counts-acks': numberRun({ kind: 'timed', index: 1 }),
+const SEARCHES: Record<Exclude<RaftBug, 'right'>, Omit<BugSearch, 'faulty'>> = {
+  'elects-stale-log': { kind: 'leaderships', isEven: true },
+  'truncates-on-append': { kind: 'timed' },
+  'commits-unmatched': { kind: 'leaderships' },
+  'counts-acks': { kind: 'timed' },
 };
 
 describe('simulated Raft clusters that report only their decisions', () => {
@@ -23,13 +23,19 @@ describe('simulated Raft clusters that report only their decisions', () => {
     });
   });
 
-  test.each(Object.entries(FAILING_RUNS))(
-    '%s commits two entries in one slot (run %i)',
-    async (bug, run) => {
-      expect(
-        await driveClusterModule(raftModule(bug as RaftBug), bug, { seed: 1, run, shrinkRuns: 10 }),
-      ).toMatchObject({ verdict: 'unsafe', findings: [{ severity: 'consensus' }] });
-    },
+  test.each(Object.entries(SEARCHES))(
+    '%s commits two entries in one slot',
+    { tags: 'replays' },
+    (bug, search) =>
+      expectPinnedBug(
+        `raft/${bug}`,
+        { ...search, faulty: () => raftModule(bug as RaftBug), correct: () => raftModule('right') },
+        (report) =>
+          expect(report).toMatchObject({
+            verdict: 'unsafe',
+            findings: [{ severity: 'consensus' }],
+          }),
+      ),
   );
 });
 

@@ -164,17 +164,18 @@ describe.each<[SeparateDesign['profile'], LayoutName, NonNullable<SeparateDesign
   });
 });
 
-test.each<[RunKind, number]>([
-  ['overtaking', 0],
-  ['ballots', 1],
-])(
-  'the run of the kind %s with index %i makes leaders that ignore votes disagree',
-  async (kind, index) => {
+test.each<RunKind>(['overtaking', 'ballots'])(
+  'runs of the kind %s make leaders that ignore votes disagree',
+  async (kind) => {
     const harness = await harnessOf(LAYOUTS.textbook, 'synod', 'ignores-votes');
     const bounds = { runs: 1, sizes: [harness.nodes.length] };
-    const { cluster } = await simulateRun(harness, bounds, numberRun({ kind, index }), {
-      stopsAt: () => false,
-    });
-    expect(cluster.recorder.shouldStop('consensus')).toBe(true);
+    let hasDisagreed = false;
+    for (let index = 0; index < 30 && !hasDisagreed; index++) {
+      const { cluster } = await simulateRun(harness, bounds, numberRun({ kind, index }), {
+        stopsAt: () => false,
+      });
+      hasDisagreed = cluster.recorder.shouldStop('consensus');
+    }
+    expect(hasDisagreed).toBe(true);
   },
 );

@@ -14,6 +14,7 @@ import type { SimulationBounds } from '../../options.js';
 import { learnTraits } from '../../probes/probes.js';
 import { driveClusterModule } from '../../search/drive.js';
 import { classifyFailure } from '../../search/failures.js';
+import { searchForVerdict } from '../../testing/pinned-bugs.js';
 import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
@@ -75,18 +76,15 @@ test(
   },
 );
 
-test.for([
-  ['late-promise', 13],
-  ['counts-twice', 11],
-] as const)(
+test.for(['late-promise', 'counts-twice'] as const)(
   'the bug %s is found by its decisions, shrunk and replayed [agreement]',
   { tags: 'long' },
-  async ([bug, index]) => {
+  async (bug) => {
     const module = reportingOnlyDecisions(nodeModule(bug));
-    const { verdict, findings } = await driveClusterModule(module, 'nodes', {
-      seed: 1,
-      run: runNumberAt(index),
-      shrinkRuns: 300,
+    const { verdict, findings } = await searchForVerdict('unsafe', {
+      faulty: () => module,
+      kind: 'ballots',
+      options: { shrinkRuns: 300 },
     });
     const { rule, nodes, seed, actions } = findings[0]!;
     expect([verdict, rule]).toEqual(['unsafe', 'agreement']);

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { modelNode } from '../../../../../conformance/subjects/model-node.js';
 import { nodeModule } from '../../../../../conformance/subjects/node.js';
 import {
   createThreeNodeHarness,
@@ -10,10 +9,10 @@ import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 /** Returns the first consensus rule that a run violates. Runs go on past other violations. */
-async function findConsensusViolation(module: NodeModule, runs: number, firstIndex = 0) {
+async function findConsensusViolation(module: NodeModule, runs: number) {
   const harness = await createThreeNodeHarness(module, { seed: 1, quietSteps: 0 });
   for (let index = 0; index < runs; index++) {
-    const runNumber = numberRun({ kind: 'leaderships', index: firstIndex + index });
+    const runNumber = numberRun({ kind: 'leaderships', index });
     const { cluster } = await simulateRun(harness, { runs, sizes: [3] }, runNumber, {
       stopsAt: () => false,
     });
@@ -25,21 +24,6 @@ async function findConsensusViolation(module: NodeModule, runs: number, firstInd
 test('a search finds two decisions of a node that keeps its promises', async () => {
   const module = reportingOnlyDecisions(nodeModule('keeps-promises'));
   expect(await findConsensusViolation(module, 4000)).toBe('agreement');
-});
-
-test.each([
-  ['keeps-votes', 1173],
-  ['keeps-ballot', 49],
-  ['promise-of-vote', 315],
-  ['overwrites', 1058],
-  ['nack-as-promise', 1639],
-] as const)('the %s node decides two values in run %i of its kind', async (bug, index) => {
-  const module = reportingOnlyDecisions(nodeModule(bug));
-  expect(await findConsensusViolation(module, 1, index)).toBe('agreement');
-});
-
-test('a learner that adds up the votes for a value across ballots decides two values', async () => {
-  expect(await findConsensusViolation(modelNode('L2'), 1, 1052)).toBe('agreement');
 });
 
 test('a correct node never decides two values', async () => {

@@ -14,8 +14,10 @@ const RUNS_OF_A_PASS = Array.from({ length: MIN_RUNS }, (_, index) => runNumberO
   (runNumber) => parseRunNumber(runNumber).kind === 'overtaking',
 );
 
-/** These runs expose the bugs in every design. */
-const FAILING_RUNS = [16, 13, 4, 1].map((index) => numberRun({ kind: 'overtaking', index }));
+/** A search ends at the first run that fails, so it uses few of these. */
+const OVERTAKING_RUNS = Array.from({ length: 200 }, (_, index) =>
+  numberRun({ kind: 'overtaking', index }),
+);
 
 const DESIGNS = (['one by one', 'all at once'] as const).flatMap((calls) =>
   (['a majority', 'all'] as const).flatMap((waitsFor) =>
@@ -52,13 +54,13 @@ describe.each(DESIGNS)(
   (design) => {
     it('disagrees without a crash if a vote does not raise the promise [agreement]', async () => {
       const module = callingModule({ ...design, impliedPromise: 'not made' });
-      expect(await findViolation(module, { crashes: 0 }, FAILING_RUNS)).toBe('agreement');
+      expect(await findViolation(module, { crashes: 0 }, OVERTAKING_RUNS)).toBe('agreement');
     });
 
     it('disagrees even on FIFO links if the raised promise is not saved [agreement]', async () => {
       const module = callingModule({ ...design, impliedPromise: 'not saved' });
       expect(
-        await findViolation({ ...module, links: { fifo: true, once: true } }, {}, FAILING_RUNS),
+        await findViolation({ ...module, links: { fifo: true, once: true } }, {}, OVERTAKING_RUNS),
       ).toBe('agreement');
     });
 
