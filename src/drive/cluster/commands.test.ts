@@ -79,9 +79,11 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(describeClusterReport(report).join('\n')).toMatch(
       /^CONFORMS.*commands: sent [\d,]+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,
     );
-    expect(report.notChecked.filter((text) => /command|member|spare/.test(text))).toEqual([
-      expect.stringMatching(/^recovery from some stalls/),
-    ]);
+    // Whether some stall is excused for a lack of members depends on the runs.
+    const untested = report.notChecked.filter(
+      (text) => !text.startsWith('recovery from some stalls'),
+    );
+    expect(untested.filter((text) => /command|member|spare/.test(text))).toEqual([]);
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {

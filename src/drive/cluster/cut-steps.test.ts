@@ -154,7 +154,8 @@ test(
     const report = await searchForVerdict('unsafe', {
       faulty: trimsFirst,
       kind: 'deposed',
-      options: { ...SHORT, actions: 150, quietSteps: 0, ...withoutSearchForHarm() },
+      options: { ...SHORT, actions: 150, quietSteps: 0 },
+      skipsHarm: true,
     });
     const finding = report.findings[0]!;
     expect(finding.actions.flatMap((action) => cutOf(action) ?? [])).toEqual([2]);

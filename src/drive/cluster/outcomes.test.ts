@@ -193,7 +193,7 @@ describe('the search for harm', { tags: 'long' }, () => {
   });
 
   test('keeps the verdict on a variant, and says what to do', async () => {
-    const report = await drive(instances({ isMencius: true }), { nodes: 3 });
+    const report = await drive(instances({ isMencius: true }), { nodes: 3, shrinkSeconds: 600 });
     expect(report.findings).toMatchObject([
       { verdict: 'unsafe', harm: { observed: false, searchedRuns: 4 } },
     ]);

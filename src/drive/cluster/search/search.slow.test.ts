@@ -5,6 +5,7 @@ import { type NodeBug, nodeModule } from '../../../../conformance/subjects/node.
 import {
   createHarnessOf,
   reportingOnlyDecisions,
+  withoutSearchForHarm,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import { storedSchedule } from '../../../testing/stored-schedule.js';
@@ -49,7 +50,8 @@ async function expectShrunkRun(
   async function shrinkAndCheck({ nodes, seed, actions }: Schedule): Promise<void> {
     const { hosts, disks } = await createHarnessOf(nodes, nodeModule(bug));
     const options = { nodes, seed, schedules: 0, runs: 0, shrinkRuns: 400, firstRun: actions };
-    const report = await runClusterSuite(hosts, disks, options);
+    const { progress, isLate } = withoutSearchForHarm();
+    const report = await runClusterSuite(hosts, disks, { ...options, isLate: isLate! }, progress);
     check(report);
     expect(report.findings[0]!.actions.length).toBeLessThan(actions.length);
   }

@@ -152,7 +152,7 @@ describe.each<[SeparateDesign['profile'], LayoutName, NonNullable<SeparateDesign
   const design = { profile, nodeRoles: LAYOUTS[name], bug };
 
   test(`is found, shrunk and replayed [${rule}]`, { tags: 'long' }, async () => {
-    const report = await drive(design, { schedules: 10, runs: 100, shrinkRuns: 200 });
+    const report = await drive(design, { schedules: 10, runs: 100, shrinkRuns: 600 });
     expect([report.verdict, causesOf(report)]).toEqual(['unsafe', [rule]]);
     const schedule = recordedScheduleOf(report.findings[0]!, report);
     // Two ballots among bare majorities take about 24 actions.

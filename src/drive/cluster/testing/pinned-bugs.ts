@@ -1,6 +1,7 @@
 /** Finds a module's bug without naming a run, and tests it by replaying a stored schedule. */
 
 import { expect } from 'vitest';
+import { withoutSearchForHarm } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import { storedSchedule, withoutRecording } from '../../../testing/stored-schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
@@ -16,6 +17,8 @@ export interface BugSearch {
   readonly isEven?: boolean;
   readonly maxRuns?: number;
   readonly options?: DriveClusterOptions;
+  /** If true, a run's test ends before it would search onwards from a rule violation. */
+  readonly skipsHarm?: boolean;
 }
 
 export interface PinnedBug extends BugSearch {
@@ -35,6 +38,7 @@ async function* failingReports(search: BugSearch): AsyncGenerator<ClusterReport>
     const report = await driveClusterModule(faulty(), 'nodes', {
       ...SHRINK_BUDGET,
       ...options,
+      ...(search.skipsHarm && withoutSearchForHarm()),
       run: numberRun({ kind, index, isEven }),
     });
     if (report.findings.length > 0) yield report;

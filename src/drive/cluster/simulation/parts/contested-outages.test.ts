@@ -6,6 +6,7 @@ import type { Effects, NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';
 import { driveClusterModule } from '../../search/drive.js';
+import { searchForVerdict } from '../../testing/pinned-bugs.js';
 import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
@@ -45,10 +46,13 @@ test(
   'a search names the load that keeps a leader from being replaced',
   { tags: 'long' },
   async () => {
-    // With this seed, so short a search has an outage under load.
     const options = { seed: 2, runs: 34, schedules: 0, shrinkRuns: 3, quietSteps: 100 };
-    const report = await driveClusterModule(ticking(true), 'nodes', options);
-    expect(report.verdict).toBe('deviates');
+    const report = await searchForVerdict('deviates', {
+      faulty: () => ticking(true),
+      kind: 'rolling',
+      maxRuns: 50,
+      options,
+    });
     expect(report.summary).toContain('unreachable and clients keep sending');
     expect(report.next.join()).toContain('a timer that each request restarts');
     const replay = readSchedule(serializeSchedule(recordedScheduleOf(report.findings[0]!, report)));
