@@ -134,7 +134,7 @@ describe('the first round of schedules', () => {
       ...{ nodes: 3, runs: 21, schedules: 2 * ROUND.schedules, ...options },
       progress(text) {
         if (text.includes('systematic')) count = Number.parseInt(text);
-        if (/^\d+ of .* simulated runs$/.test(text)) counts.push(count);
+        if (/^\d+ of .* simulated runs/.test(text)) counts.push(count);
       },
     });
     return [counts, bounds.systematic!.schedules];
