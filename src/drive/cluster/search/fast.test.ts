@@ -118,7 +118,7 @@ describe('Fast Paxos clusters', () => {
     });
   });
 
-  it('F2 is unsafe and violates accept-takes-highest-vote', { tags: 'replays' }, () =>
+  it('F2 is unsafe and violates accept-takes-highest-vote', { tags: ['long', 'replays'] }, () =>
     expectPinnedBug(
       'fast/F2',
       {
