@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { FAULTS, findLanguages } from '../hosts/languages.ts';
-import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
+import { newFolder, runIfInstalled, UserShell, withFewRuns } from './user-shell.mjs';
 
 const [paxcheck, ...names] = process.argv.slice(2);
 assert(paxcheck !== undefined, 'Arguments: PAXCHECK [LANGUAGE...]');
@@ -90,7 +90,10 @@ function checkGeneratedTest(shell, { name, test, faults }) {
     });
   }
   // The node is as generated again, so both the search and the replay must pass.
-  assert.match(shell.run(`(${test.run})`), /CONFORMS[^]*Untested/, 'A pass must show its report.');
+  const pass = shell.run(
+    `(export PAXCHECK="${withFewRuns(`'${resolve(paxcheck)}'`)}"; ${test.run})`,
+  );
+  assert.match(pass, /CONFORMS.* 40 simulated[^]*Untested/, 'A pass must show its report.');
 }
 
 function testStarter(language) {

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, lstatSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
+import { applyDiff, newFolder, runIfInstalled, UserShell, withFewRuns } from './user-shell.mjs';
 
 const { values, positionals } = parseArgs({
   options: { full: { type: 'boolean' } },
@@ -114,6 +114,7 @@ function checkGeneratedTest(shell, test, { setup, sample, schedulesParent, bug }
 
   const parent = join(shell.folder, schedulesParent);
   cpSync(join(parent, 'paxos-failure.json'), join(parent, 'paxos-schedules/planted-bug.json'));
+  shell.run(`export PAXCHECK="${withFewRuns('npx --no paxcheck')}"`);
   assert.match(
     shell.run(test, 1),
     /(FAIL|✖).*planted-bug\.json/,

@@ -58,6 +58,27 @@ export class UserShell {
   }
 }
 
+/** The runs of a pass. `npm run compare` searches correct nodes for longer. */
+const FEW_RUNS = 40;
+
+/**
+ * Returns a value for the variable PAXCHECK, with which a generated test makes few of its 600 runs.
+ * @param {string} paxcheck a command for sh
+ */
+export function withFewRuns(paxcheck) {
+  const script = join(newFolder(), 'few-runs.sh');
+  writeFileSync(
+    script,
+    `for word; do
+      shift
+      case $word in 600 | --random-runs=600) word=\${word%600}${FEW_RUNS} ;; esac
+      set -- "$@" "$word"
+    done
+    exec ${paxcheck} "$@"\n`,
+  );
+  return `sh '${script}'`;
+}
+
 /** Makes the edit that a `diff` block of the manual shows. */
 export function applyDiff(file, diff) {
   for (const hunk of diff.split('@@\n')) {
