@@ -19,7 +19,10 @@ export async function storedScheduleFile(name: string, search: Search): Promise<
   if (process.env.PAXCHECK_RECORDS === 'true') {
     const found = await search();
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, typeof found === 'string' ? found : serializeSchedule(found));
+    writeFileSync(
+      file,
+      serializeSchedule(withoutRecording(typeof found === 'string' ? parse(name, found) : found)),
+    );
   }
   if (!existsSync(file))
     throw new Error(`There is no schedule ${name}. Run "npm run record -- TEST_FILE".`);
@@ -28,13 +31,17 @@ export async function storedScheduleFile(name: string, search: Search): Promise<
 
 /** The same, for a test that replays the schedule in its own process. */
 export async function storedSchedule(name: string, search: Search): Promise<Schedule> {
-  const schedule = readSchedule(readFileSync(await storedScheduleFile(name, search), 'utf8'));
+  return parse(name, readFileSync(await storedScheduleFile(name, search), 'utf8'));
+}
+
+function parse(name: string, text: string): Schedule {
+  const schedule = readSchedule(text);
   if (typeof schedule === 'string') throw new Error(`Cannot replay ${name}: ${schedule}`);
   return schedule;
 }
 
 /** A replay ignores the recording, which is most of a file. */
-export function withoutRecording(schedule: Schedule): Schedule {
+function withoutRecording(schedule: Schedule): Schedule {
   const { failure: _failure, start: _start, steps: _steps, trace: _trace, ...rest } = schedule;
   return rest;
 }

@@ -4,10 +4,8 @@ import { execSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { readSchedule } from '../../../src/schedule/schedule-file.js';
-import type { Schedule } from '../../../src/schedule/schedule.js';
 import { type CliResult, runPaxcheck } from '../../../src/testing/cli.js';
-import { storedScheduleFile, withoutRecording } from '../../../src/testing/stored-schedule.js';
+import { storedScheduleFile } from '../../../src/testing/stored-schedule.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 
 const SOURCES = [
@@ -90,7 +88,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
         const file = await storedScheduleFile(`hashicorp-raft/${name}`, () => {
           const saved = join(cwd, `${name}.json`);
           expectFailure(drive(variant, ...RECORDING_SEARCH, '--save', saved), cause, exitCode);
-          return withoutRecording(readSchedule(readFileSync(saved, 'utf8')) as Schedule);
+          return readFileSync(saved, 'utf8');
         });
         expectFailure(drive(variant, '--replay', file), cause, exitCode);
         expect(drive('correct', '--replay', file)).toMatchObject({ status: 0 });

@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import { withoutSearchForHarm } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Schedule } from '../../../schedule/schedule.js';
-import { storedSchedule, withoutRecording } from '../../../testing/stored-schedule.js';
+import { storedSchedule } from '../../../testing/stored-schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import type { ClusterReport } from '../report/report.js';
@@ -61,7 +61,7 @@ export async function findSchedule(
 ): Promise<Schedule> {
   let cause: unknown;
   for await (const report of failingReports(search)) {
-    const schedule = withoutRecording(recordedScheduleOf(report.findings[0]!, report));
+    const schedule = recordedScheduleOf(report.findings[0]!, report);
     try {
       await check(schedule);
       return schedule;
