@@ -38,7 +38,7 @@ const go: Language = {
   isInstalled: succeeds('go', 'list', 'testing/synctest'),
   async build(folder) {
     copy(join(import.meta.dirname, 'go'), folder);
-    writeFileSync(`${folder}/go.mod`, 'module probe\ngo 1.25\n');
+    writeFileSync(`${folder}/go.mod`, 'module probe\ngo 1.27\n');
     const real = `${folder}/real`;
     execFileSync('go', ['build', '-buildvcs=false', '-o', real], { cwd: folder });
     return { real: [real], simulated: (await prepareProgram(`${folder}/adapter.go`)).command };
