@@ -36,6 +36,8 @@ interface Program {
   readonly name: string;
   /** The value of the variable BUG, which is empty for the correct program. */
   readonly bug: string;
+  /** Further variables, as NAME=VALUE. */
+  readonly variables?: readonly string[];
   /** Returns the arguments of `drive` that name the program. It may use the empty folder. */
   readonly place: (folder: string) => string[];
   /** Returns the reason why it cannot run here. */
@@ -44,7 +46,7 @@ interface Program {
 
 const search = (
   paxcheck: Paxcheck,
-  { name, bug, place }: Program,
+  { name, bug, variables = [], place }: Program,
   seed: number,
 ): Promise<Outcome> =>
   withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
@@ -58,7 +60,7 @@ const search = (
     const drive = [process.execPath, paxcheck.program, 'drive', ...options, ...place(newFolder())];
     const { output, stderrTail, cpuSeconds } = await stopwatch.run({
       command: 'env',
-      args: [`BUG=${bug}`, ...drive],
+      args: [`BUG=${bug}`, ...variables, ...drive],
     });
     const report = JSON.parse(output || '{}') as ClusterReport | { role?: undefined };
     if (report.role === undefined)
@@ -87,6 +89,15 @@ const ON_LAYERS = [
   })),
 );
 
+/** The README of go-retries describes its other ways to call its peers. */
+const RETRY_STYLES = ['each', 'direct'].map((style): Program => ({
+  name: `go_retries in the style ${style}`,
+  bug: '',
+  variables: [`STYLE=${style}`],
+  place: (folder) => ['--program', placeProgram('go_retries', folder)],
+  findMissing: FIND_MISSING.go,
+}));
+
 const LEASE_NODES = ['', 'from-reply'].map((bug): Program => ({
   name: 'lease node',
   bug,
@@ -98,4 +109,8 @@ const LEASE_NODES = ['', 'from-reply'].map((bug): Program => ({
   },
 }));
 
-export const PROGRAMS: readonly SearchSubject[] = [...ON_LAYERS, ...LEASE_NODES].map(subjectOf);
+export const PROGRAMS: readonly SearchSubject[] = [
+  ...ON_LAYERS,
+  ...RETRY_STYLES,
+  ...LEASE_NODES,
+].map(subjectOf);

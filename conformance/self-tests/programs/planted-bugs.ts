@@ -26,7 +26,7 @@ export type ProgramName = keyof typeof PLANTED_BUGS;
 
 export const PROGRAM_NAMES = Object.keys(PLANTED_BUGS) as readonly ProgramName[];
 
-/** These have the bugs of machine-faults.slow.test.ts. */
+/** One program in each language, whose bugs only a fault of a real machine shows. */
 export const MACHINE_PROGRAMS = [
   'py_machine',
   'go_machine',
@@ -34,17 +34,28 @@ export const MACHINE_PROGRAMS = [
   'node_machine',
 ] as const;
 
-/** Those of their bugs that make the nodes disagree. */
-export const MACHINE_BUGS = [
-  'no-sync',
-  'no-folder-sync',
-  'in-place',
-  'no-lock',
-  'shared-slot',
-  'failed-send',
-] as const;
+export type MachineProgramName = (typeof MACHINE_PROGRAMS)[number];
 
-type MachineProgramName = (typeof MACHINE_PROGRAMS)[number];
+/** The bugs of those programs, each with what its report must say. */
+export const MACHINE_REPORTS = {
+  'no-sync': /^UNSAFE.*power failure: \S+ was written at \w+\.\w+:\d+, and never synced/,
+  'no-folder-sync': /^UNSAFE.*at \w+\.\w+:\d+, and its folder was never synced/,
+  'in-place': /^UNSAFE.*was killed after \S+ was truncated at \w+\.\w+:\d+/,
+  'no-lock': /^UNSAFE.*while one was paused at \w+\.\w+:\d+/,
+  'shared-slot': /^UNSAFE.*took a request while an earlier one was unfinished/,
+  'one-read': /^FAILED.*got several writes in one read/,
+  'failed-send': /^UNSAFE/,
+};
+
+/** Those that make the nodes disagree. */
+export const MACHINE_BUGS = Object.keys(MACHINE_REPORTS).filter((bug) => bug !== 'one-read');
+
+/**
+ * Returns the runs of the searches to try in turn. A search goes on after an uncaught error or a
+ * failure with a power failure, so it gets as few runs as will do.
+ */
+export const runsToFind = (bug: string): number[] =>
+  ['no-sync', 'no-folder-sync', 'one-read'].includes(bug) ? [15, 50, 150] : [600];
 
 export function languageOf(
   name: ProgramName | Exclude<MachineProgramName, 'node_machine'>,

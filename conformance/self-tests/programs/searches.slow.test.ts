@@ -1,76 +1,52 @@
-// One program in each language, with the bugs that only a fault of a real machine shows. The README
-// of python/subjects/py-machine describes them. `npm run compare` searches with further seeds.
+// The searches that show each fault of a machine to be reached, and each layer to work under all of
+// them. planted-bugs.slow.test.ts replays every bug in every language.
 
-import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
-import { runPaxcheck } from '../../../src/testing/cli.js';
-import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
-import { canBuild } from './go/project.js';
-import { canRunJava } from './java/jdk.js';
-import { canRunNode } from './node/lone-node.js';
-import { placeProgram } from './planted-bugs.js';
-import { canRunPrograms } from './python/layer.js';
+import { describe, expect, test } from 'vitest';
+import { canDrive, flatten, prepareProgram } from './drive-program.js';
+import {
+  type MachineProgramName,
+  MACHINE_PROGRAMS,
+  MACHINE_REPORTS,
+  runsToFind,
+} from './planted-bugs.js';
 
-const LAYERS = [
-  { name: 'py_machine', canRun: canRunPrograms },
-  { name: 'go_machine', canRun: canBuild },
-  { name: 'java_machine', canRun: canRunJava },
-  { name: 'node_machine', canRun: canRunNode },
-] as const;
+const SEARCHED_IN: Record<keyof typeof MACHINE_REPORTS, MachineProgramName> = {
+  'no-sync': 'py_machine',
+  'no-folder-sync': 'go_machine',
+  'in-place': 'node_machine',
+  'no-lock': 'go_machine',
+  'shared-slot': 'node_machine',
+  'one-read': 'java_machine',
+  'failed-send': 'go_machine',
+};
 
-const DEFAULT_RUNS = [600];
-/** The search goes on after a power failure's find, so it gets as few of the default runs as will do. */
-const POWER_RUNS = [15, 50, 150];
-
-const LINE = String.raw`at \w+\.\w+:\d+`;
-
-const BUGS: [bug: string, runs: number[], heading: string, fault: string][] = [
-  ['no-sync', POWER_RUNS, 'UNSAFE', `power failure: \\S+ was written ${LINE}, and never synced`],
-  ['no-folder-sync', POWER_RUNS, 'UNSAFE', `${LINE}, and its folder was never synced`],
-  ['in-place', DEFAULT_RUNS, 'UNSAFE', `was killed after \\S+ was truncated ${LINE}`],
-  ['no-lock', DEFAULT_RUNS, 'UNSAFE', `while one was paused ${LINE}`],
-  ['shared-slot', DEFAULT_RUNS, 'UNSAFE', 'took a request while an earlier one was unfinished'],
-  ['one-read', [10, 40], 'FAILED', 'got several writes in one read'],
-  ['failed-send', DEFAULT_RUNS, 'UNSAFE', ''],
-];
-
-describe.each(LAYERS.filter(({ canRun }) => canRun))(
-  '$name',
-  { timeout: 1_800_000 },
-  ({ name }) => {
-    let [folder, adapter] = ['', ''];
-
-    beforeAll(() => {
-      folder = temporaryFolder();
-      adapter = placeProgram(name, folder);
-    });
-
-    const drive = (bug: string, ...options: string[]): string =>
-      runPaxcheck(['drive', '--program', adapter, ...options], {
-        cwd: folder,
-        env: { BUG: bug },
-      }).stdout.replaceAll(/\s+/g, ' ');
-
-    test('passes without a bug, having met each fault', () => {
-      const report = drive('', '--random-runs=150');
-      expect(report).toMatch(/^CONFORMS/);
-      expect(report).toContain(
-        'also met kills between file operations, power failures, overlapping requests, joined reads, refused connections and paused threads',
-      );
-    });
-
-    test.each(BUGS)(
-      'has %s found on one of two seeds, and replayed',
-      (bug, runCounts, heading, fault) => {
-        const schedule = join(temporaryFolder(), 'failure.json');
-        const finds = (seed: number, runs: number): boolean => {
-          const search = [`--seed=${seed}`, `--random-runs=${runs}`, '--shrink-runs=0'];
-          return drive(bug, ...search, `--save=${schedule}`).startsWith(heading);
-        };
-        expect([1, 2].some((seed) => runCounts.some((runs) => finds(seed, runs)))).toBe(true);
-        expect(drive(bug, `--replay=${schedule}`)).toMatch(new RegExp(`^${heading}.*${fault}`));
-        expect(drive('', `--replay=${schedule}`)).not.toMatch(/^(UNSAFE|FAILED|STUCK)/);
-      },
+describe('the search', { timeout: 1_800_000 }, () => {
+  test.each(MACHINE_PROGRAMS.filter(canDrive))('passes %s, having met each fault', (name) => {
+    const report = flatten(prepareProgram(name)('', '--random-runs=150'));
+    expect(report).toMatch(/^CONFORMS .*150 simulated.* Progress: a request completed/);
+    expect(report).toContain(
+      'also met kills between file operations, power failures, overlapping requests, joined reads, refused connections and paused threads',
     );
-  },
-);
+  });
+
+  test.each(Object.entries(SEARCHED_IN).filter(([, name]) => canDrive(name)))(
+    'finds %s in %s on one of two seeds',
+    (bug, name) => {
+      const drive = prepareProgram(name);
+      const report = MACHINE_REPORTS[bug as keyof typeof MACHINE_REPORTS];
+      const finds = (seed: number, runs: number): boolean =>
+        report.test(
+          flatten(drive(bug, `--seed=${seed}`, `--random-runs=${runs}`, '--shrink-runs=0')),
+        );
+      expect([1, 2].some((seed) => runsToFind(bug).some((runs) => finds(seed, runs)))).toBe(true);
+    },
+  );
+
+  test.runIf(canDrive('go_store'))('passes a store, and speaks only of its requests', () => {
+    const { status, stdout } = prepareProgram('go_store')('', '--random-runs=40');
+    expect(stdout).toMatch(/^CONFORMS .*40 simulated/);
+    expect(stdout).toMatch(/^Progress: +a request completed.*\nRestarts: +nodes were restarted/m);
+    expect(stdout).not.toMatch(/calm start|decision|promise|vote/);
+    expect(status).toBe(0);
+  });
+});
