@@ -16,13 +16,14 @@ import {
 } from '../../model/synod.js';
 import { type RandomNumbers, randomBelow, randomSequence } from '../base/random.js';
 import { explore } from '../engine/paxos/engine.js';
+import { sampleSize } from '../testing/sample.js';
 import { type RunLike, traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
 import { check, checkNodeTraces } from './testing/harness.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 1_000 : process.env.PAXCHECK_SLOW ? 20 : 6;
+const RUNS = sampleSize(6, 1_000);
 
 function randomRun(protocol: Synod, randomSource: RandomNumbers, length: number): RunLike {
   const start = initialCluster(protocol);

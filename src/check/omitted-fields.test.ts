@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { randomNumbers } from '../base/random.js';
 import { describeCheck } from '../report/check/check-report.js';
 import { LOG_BUGS, logHeader, logRun } from '../testing/multi-paxos-simulator.js';
+import { sampleSize } from '../testing/sample.js';
 import { buildHeader, colocated } from '../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
@@ -9,7 +10,7 @@ import { projectOntoSlot } from './profiles/multi/slots/projection.js';
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { check, checkMultiPaxosNodeLogs } from './testing/harness.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === undefined ? 60 : 3_000;
+const RUNS = sampleSize(60, 3_000);
 const SEED = Number(process.env.PAXCHECK_SEED ?? 1) || 1;
 
 type Profile = 'synod' | 'multi';

@@ -1,4 +1,4 @@
-/** Lets `npm test` run a few cases of a large table. Every run that includes long tests gets all. */
+/** Decides how much of a large table, or how large a random sample, a run of the tests gets. */
 
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
@@ -14,7 +14,7 @@ function nextCallNumber(): number {
 }
 
 /**
- * Returns `count` of the cases in their order, or all of them if this run does not sample. The
+ * Returns `count` of the cases in their order, or all of them if this run includes long tests. The
  * choice depends only on `key`, which by default differs for each call in a file. A call inside a
  * test needs a key of its own, because a name filter would change the default.
  */
@@ -28,3 +28,7 @@ export function sampleOf<Case>(
   const sampledRanks = new Set([...ranks].sort().slice(0, count));
   return cases.filter((_, index) => sampledRanks.has(ranks[index]!));
 }
+
+/** Returns the size of a random sample, which is larger in `npm run test:exhaustive`. */
+export const sampleSize = (usual: number, exhaustive: number): number =>
+  process.env.PAXCHECK_SLOW === 'all' ? exhaustive : usual;

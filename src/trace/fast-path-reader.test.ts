@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampleSize } from '../testing/sample.js';
 import { parseWithReferenceParser, storedLines } from '../testing/stored-lines.js';
 import { FastPathReader } from './fast-path-reader.js';
 import type { TraceContext } from './wire/validate.js';
@@ -137,7 +138,7 @@ describe('fast-path reader', () => {
     'agrees with the full parser when any value of a learned line is replaced',
     { tags: 'long' },
     async () => {
-      const numRuns = process.env.PAXCHECK_SLOW === undefined ? 100 : 2_000;
+      const numRuns = sampleSize(100, 2_000);
       let fastLineCount = 0;
       await fc.assert(
         fc.property(

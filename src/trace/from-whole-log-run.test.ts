@@ -6,6 +6,7 @@ import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
 import { exploreProtocol, type ProtocolRun } from '../engine/general/protocol.js';
 import { check, readTraces } from '../index.js';
+import { sampleSize } from '../testing/sample.js';
 import { traceOfWholeLogRun } from './from-whole-log-run.js';
 
 async function checkRun(
@@ -20,7 +21,7 @@ async function checkRun(
 }
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const RUN_COUNT = IS_SLOW ? 100 : 30;
+const RUN_COUNT = sampleSize(30, 100);
 
 describe('traces of whole-log model runs', () => {
   it.each(['entry', 'history'] as const)(

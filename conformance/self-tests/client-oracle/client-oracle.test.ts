@@ -1,10 +1,11 @@
 /**
  * Compares the rules for clients with a brute-force linearizability oracle. To search further, set
- * PAXCHECK_SLOW to 1 or `all`, and PAXCHECK_SEED to `random`.
+ * PAXCHECK_SLOW to `all`, and PAXCHECK_SEED to `random`.
  */
 
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampleSize } from '../../../src/testing/sample.js';
 import { compare } from './comparison.js';
 import type { Event } from './events.js';
 import { generateRun } from './generator.js';
@@ -13,8 +14,7 @@ import { type Rule, isLinearizable, RULES } from './oracle.js';
 import { type Fault, type Scenario, type Style, scenarios, VIEWS } from './scenario.js';
 import { viewOf } from './views.js';
 
-const { PAXCHECK_SLOW } = process.env;
-const SCALE = PAXCHECK_SLOW === undefined ? 1 : PAXCHECK_SLOW === 'all' ? 300 : 30;
+const SCALE = sampleSize(1, 300);
 
 const FAULT_THAT_VIOLATES: Record<Rule, Fault> = {
   'reply-is-chosen': 'answers-any-slot',

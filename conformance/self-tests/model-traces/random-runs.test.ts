@@ -11,10 +11,10 @@ import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import { randomBelow, randomSequence, type RandomNumbers } from '../../../src/base/random.js';
 import { checkModelTrace } from '../../../src/check/node-model/check.js';
 import type { ClusterProtocol } from '../../../src/check/node-model/invariants.js';
-import { sampleOf } from '../../../src/testing/sample.js';
+import { sampleOf, sampleSize } from '../../../src/testing/sample.js';
 import { allowsNaively, type Logs } from './naive-search.js';
 
-const SCALE = process.env.PAXCHECK_SLOW === undefined ? 1 : 10;
+const SCALE = sampleSize(1, 10);
 
 const NETWORKS: NodeNetwork[] = [
   'persistent',

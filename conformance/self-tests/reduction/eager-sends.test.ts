@@ -4,13 +4,14 @@ import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
+import { sampleSize } from '../../../src/testing/sample.js';
 import { chattyModel } from './chatty-model.js';
 import { compareSearches, expectRealRuns, expectSameFacts } from './compare-searches.js';
 import { GUIDED } from './compare-sets.js';
 import { smallRaft } from './small-raft.js';
 
 it('agrees with the unreduced search on random models', { tags: 'long' }, () => {
-  const seedCount = process.env.PAXCHECK_SLOW === undefined ? 100 : 600;
+  const seedCount = sampleSize(100, 600);
   const situations = Array.from({ length: seedCount }, (_, seed) =>
     compareSearches(chattyModel, seed + 1, 'persistent'),
   ).flat();

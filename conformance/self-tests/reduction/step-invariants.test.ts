@@ -9,6 +9,7 @@ import type { NodeNetwork } from '../../../model/nodes/types.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
 import { phasedModel } from '../../../src/engine/testing/phased-node-model.js';
 import { CONSUMING_NETWORKS, diceFor } from '../../../src/engine/testing/random-node-model.js';
+import { sampleSize } from '../../../src/testing/sample.js';
 import { compareSearches } from './compare-searches.js';
 
 const NETWORKS: readonly NodeNetwork[] = ['persistent', ...CONSUMING_NETWORKS];
@@ -33,7 +34,7 @@ function withStepInvariant(seed: number, network: NodeNetwork) {
 }
 
 it('a reduced search agrees with the full one on random step invariants', { tags: 'long' }, () => {
-  const seedCount = process.env.PAXCHECK_SLOW === undefined ? 60 : 900;
+  const seedCount = sampleSize(60, 900);
   const situations = Array.from({ length: seedCount }, (_, seed) =>
     compareSearches(
       withStepInvariant,

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, checkAll, describeCheck, readTraces } from '../../../src/index.js';
+import { sampleSize } from '../../../src/testing/sample.js';
 import type { Bug } from './messages.js';
 import { type StoreEvent, runStore, storeTrace } from './simulation.js';
 
-const SEEDS = Array.from({ length: process.env.PAXCHECK_SLOW ? 20 : 3 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: sampleSize(3, 20) }, (_, index) => index + 1);
 /** Diagnosing an unsafe run takes longer. */
 const BUG_SEEDS = process.env.PAXCHECK_SLOW ? [2, 3, 4] : [4];
 const ORDERS = ['total', 'per-node'] as const;

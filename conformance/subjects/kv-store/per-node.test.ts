@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import { type CheckResult, checkNodeLogs, toNodeLogs } from '../../../src/check/pipeline.js';
+import { sampleSize } from '../../../src/testing/sample.js';
 import type { TraceEvent, TraceHeader } from '../../../src/trace/wire/wire.js';
 import type { Bug, Settings } from './messages.js';
 import { type StoreEvent, DEFAULT_SETTINGS, runStore, storeTrace } from './simulation.js';
 
-const SEEDS = Array.from({ length: process.env.PAXCHECK_SLOW ? 30 : 2 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: sampleSize(2, 30) }, (_, index) => index + 1);
 
 function settingsOf(seed: number): Settings {
   const numbers = randomSequence(seed);

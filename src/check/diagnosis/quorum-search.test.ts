@@ -12,12 +12,12 @@ import {
 import { type Cluster, type Synod, messageHistoryOf } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
 import { explore } from '../../engine/paxos/engine.js';
+import { sampleSize } from '../../testing/sample.js';
 import { searchQuorums } from './quorum-search.js';
 import { withPrepares } from './renumbering.js';
 
 const BALLOTS = 3;
 const ANY = 2;
-const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 
 const fast = (quorums: Quorums, size: number, ballot: number): Quorums => ({
   ...quorums,
@@ -106,7 +106,7 @@ function modelCheckerFindsViolation(
     start,
     properties,
     symmetry: 'acceptors',
-    maxStates: IS_SLOW ? 100_000 : 20_000,
+    maxStates: sampleSize(20_000, 100_000),
     until: properties.map(({ name }) => name),
   });
   if (result.properties.some(({ run }) => run !== undefined)) return true;
@@ -129,7 +129,7 @@ describe('the search over quorums', () => {
           fc.pre(expected !== undefined);
           expect(run !== undefined).toBe(expected);
         }),
-        { numRuns: IS_SLOW ? 15 : 1, seed: 38, endOnFailure: true },
+        { numRuns: sampleSize(1, 15), seed: 38, endOnFailure: true },
       );
     },
   );

@@ -3,6 +3,7 @@ import { reconfiguringModule } from '../../../conformance/subjects/log-reconfigu
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readRecordedSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
 import type { NodeAction, Schedule } from '../../schedule/schedule.js';
+import { sampleSize } from '../../testing/sample.js';
 import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
@@ -74,7 +75,7 @@ test.each([
 describe('a search with commands', { tags: 'long' }, () => {
   test('passes the correct node, and says what it reached', async () => {
     const report = await drive(reconfiguringModule(), {
-      runs: process.env.PAXCHECK_SLOW ? 130 : 64,
+      runs: sampleSize(64, 130),
     });
     expect(describeClusterReport(report).join('\n')).toMatch(
       /^CONFORMS.*commands: sent [\d,]+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,

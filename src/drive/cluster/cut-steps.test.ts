@@ -9,6 +9,7 @@ import {
 } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readRecordedSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
 import { type Schedule, cutOf } from '../../schedule/schedule.js';
+import { sampleSize } from '../../testing/sample.js';
 import { type StateStore, createMemoryStore } from '../adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { readingsOf } from './cut-steps.js';
@@ -72,7 +73,7 @@ const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', { ...SHORT, ...options });
 
 async function expectPass(module: NodeModule): Promise<void> {
-  const report = await drive(module, { runs: process.env.PAXCHECK_SLOW ? 600 : 60, shrinkRuns: 0 });
+  const report = await drive(module, { runs: sampleSize(60, 600), shrinkRuns: 0 });
   expect(report.verdict, describeClusterReport(report).join('\n')).toBe('conforms');
   expect(report.reached.faults.crashesWithinSteps).toBeGreaterThan(10);
 }

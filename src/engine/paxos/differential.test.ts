@@ -11,6 +11,7 @@ import type { Property } from '../../../model/properties/properties.js';
 import { flexible, majorities } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import { explore } from '../../library/explore.js';
+import { sampleSize } from '../../testing/sample.js';
 import {
   type CustomProperty,
   buildProperty,
@@ -32,11 +33,14 @@ import { type ModelConfig, buildProtocol, mutantsOf } from './model-config.js';
 import type { Symmetry } from './space/symmetry.js';
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const RUNS = IS_SLOW
-  ? { variants: 35, properties: 100, mutants: 15, workers: 2 }
-  : { variants: 4, properties: 10, mutants: 2, workers: 0 };
+const RUNS = {
+  variants: sampleSize(4, 35),
+  properties: sampleSize(10, 100),
+  mutants: sampleSize(2, 15),
+  workers: 2,
+};
 /** Larger variants are skipped, because the naive search dominates the running time. */
-const MAX_STATES = IS_SLOW ? 4000 : 600;
+const MAX_STATES = sampleSize(600, 4000);
 
 const boundsFrom = (...sizes: (readonly [number, number, number])[]): fc.Arbitrary<Bounds> =>
   fc.constantFrom(...sizes).map(([acceptors, ballots, values]) => ({ acceptors, ballots, values }));

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+import { sampleSize } from '../../testing/sample.js';
 import { LineLayouts } from '../line-layouts.js';
 import { EmbeddedTraceFilter } from './embedded-trace-filter.js';
 import { TraceLineFinder } from './trace-line-finder.js';
@@ -77,7 +78,7 @@ describe.each(Object.entries(LINES))('the layout of %s', (_, line) => {
           `${line}\n`.repeat(34) + changedLines.map((changed) => `${changed}\n${line}\n`).join('');
         expect(filter(text)).toEqual(filterWithoutLayouts(text));
       }),
-      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 30 : 300, plugins: [fc.unbiased()] },
+      { numRuns: sampleSize(30, 300), plugins: [fc.unbiased()] },
     );
   });
 });

@@ -5,6 +5,7 @@ import { literalOf } from '../../../../model/nodes/text.js';
 import type { NodeGroup, NodeNetwork, NodeOutcome } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
+import { sampleSize } from '../../../testing/sample.js';
 import { commitNodes, paxosNodes } from '../../../tools/bench/peers/node-models.js';
 import { ModelError } from '../model-error.js';
 import { exploreProtocol } from '../protocol.js';
@@ -135,7 +136,7 @@ describe('the frontier of a node model', () => {
           // Only without a step invariant does the frontier skip targets that it knows to be visited.
           compareWithNext({ ...protocol, properties: protocol.properties.slice(0, 1) }, 150);
         }),
-        { numRuns: isFullRun ? 25 : 3 },
+        { numRuns: sampleSize(3, 25) },
       );
     },
   );

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type RandomNumbers, randomBelow, randomSequence } from '../../../../base/random.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import { logHeader } from '../../../../trace-generator/headers.js';
 import { eventsOf } from '../../../../trace-generator/notation.js';
 import { positionInTrace } from '../../../../trace/trace.js';
@@ -7,7 +8,7 @@ import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Trust } from '../../../evidence/types.js';
 import { type CheckResult, checkNodeLogs } from '../../../pipeline.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === undefined ? 30 : 150;
+const RUNS = sampleSize(30, 150);
 const NODES = ['n1', 'n2', 'n3'];
 const HEADER: TraceHeader = {
   ...logHeader('', ['propose', 'prepare', 'promise', 'accept', 'accepted', 'decided']),

@@ -9,6 +9,7 @@ import {
   logRun,
   type LogBug,
 } from '../../../../testing/multi-paxos-simulator.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import { traceIn } from '../../../../testing/stored.nodejs.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
@@ -24,12 +25,12 @@ import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 import { projectOntoSlot, namedSlotsOf } from '../slots/projection.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
+const RUNS = sampleSize(15, 2_000);
 /**
  * The number of runs for tests that search for a violation's safety impact. It is at most `RUNS`,
  * because each search takes about a second.
  */
-const IMPACT_RUNS = process.env.PAXCHECK_SLOW === 'all' ? 300 : process.env.PAXCHECK_SLOW ? 40 : 15;
+const IMPACT_RUNS = sampleSize(15, 300);
 const EVENT_KINDS = logHeader('').complete;
 
 interface TestCase {

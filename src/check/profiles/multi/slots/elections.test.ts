@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
 import { compileTrace, MAX_BALLOTS_PER_DECISION } from '../../../rules/compile.js';
@@ -10,7 +11,7 @@ import { readDecision } from '../../../single-decree/reading.js';
 import { impactOf } from '../../../types/analysis.js';
 import { type SlotTrace, SlotProjector } from './slot-traces.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === undefined ? 150 : 5_000;
+const RUNS = sampleSize(150, 5_000);
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 

@@ -1,6 +1,7 @@
 import { describe, expect, it, test } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { checkNodeLogs, toNodeLogs } from '../../../pipeline.js';
@@ -11,7 +12,7 @@ import { finishFirstPass } from '../stream/selection.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import { SlotProjector } from './slot-traces.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === undefined ? 500 : 10_000;
+const RUNS = sampleSize(500, 10_000);
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 
 const traceOf = (events: readonly object[], header = logHeader('', [])): Trace => ({

@@ -2,11 +2,12 @@ import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { SlotPages } from '../slots/slot-pages.js';
 import { StreamingChecker } from './streaming-checker.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 60 : 20;
+const RUNS = sampleSize(20, 2_000);
 
 const findingsSoFar = ({ candidateViolations, findings }: StreamingChecker): unknown => [
   [...candidateViolations.values()].map(({ slot, line, rule }) => [slot, line, rule]).sort(),

@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { simulateRun } from '../testing/simulator.js';
 import { checkInOrder, checkPerNode, headerOf } from './testing/traces.js';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
-const SEEDS = Array.from(
-  { length: process.env.PAXCHECK_SLOW === undefined ? 4 : 100 },
-  (_, seed) => seed,
-);
+const SEEDS = Array.from({ length: sampleSize(4, 100) }, (_, seed) => seed);
 
 /** Runs that reach situations too rare for the seeds above. */
 const RARE_SEEDS = {

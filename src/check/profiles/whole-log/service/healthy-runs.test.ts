@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import {
   buildHeader,
   buildTrace,
@@ -12,7 +13,7 @@ import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { type CheckResult, checkNodeTraces, checkTrace } from '../../../pipeline.js';
 
 const IDS = ['n1', 'n2', 'n3'];
-const RUN_COUNT = process.env.PAXCHECK_SLOW === undefined ? 10 : 100;
+const RUN_COUNT = sampleSize(10, 100);
 
 interface Entry {
   readonly term: number;

@@ -10,6 +10,7 @@ import {
 import { registerModule } from '../../../../../conformance/subjects/registers/node.js';
 import { readRecordedSchedule, serializeSchedule } from '../../../../schedule/schedule-file.js';
 import { type Schedule, keepsWrites } from '../../../../schedule/schedule.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import type { StateStore } from '../../../adapter/module/model-acceptor.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';
@@ -94,7 +95,7 @@ test.each([
   ['a register', (store: StateStore) => registerModule('right', store)],
   ['Raft', raft],
 ])('group commit conforms in %s', { tags: 'long' }, async (_, subject) => {
-  const runs = process.env.PAXCHECK_SLOW ? 600 : 40;
+  const runs = sampleSize(40, 600);
   const report = await drive(withBufferedDisk(subject), { runs, shrinkRuns: 0 });
   expect(report.verdict, describeClusterReport(report).join('\n')).toBe('conforms');
   expect(report.reached.faults.crashesKeepingWrites).toBeGreaterThan(0);

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import type { NodeEnvelope, NodeGroup, NodeNetwork } from '../../../../../model/nodes/types.js';
-import { sampleOf } from '../../../../testing/sample.js';
+import { sampleOf, sampleSize } from '../../../../testing/sample.js';
 import { exploreNaively } from '../../../reference-explorer.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
 import { canonicalText } from '../../plain-data.js';
@@ -114,7 +114,7 @@ describe('a node model that reads the order of keys', () => {
             expect(result.verdict).toBe(shortestLengths.size > 0 ? 'unsafe' : 'conforms');
           },
         ),
-        { numRuns: process.env.PAXCHECK_SLOW === undefined ? 60 : 600 },
+        { numRuns: sampleSize(60, 600) },
       );
       expect([...keyOrders].sort()).toEqual(['compared', 'explored', 'unchecked']);
     },

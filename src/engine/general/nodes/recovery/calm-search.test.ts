@@ -9,6 +9,7 @@ import type {
   NodeState,
 } from '../../../../../model/nodes/types.js';
 import { memoizeByKey } from '../../../../base/memoize.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import { exploreNaively } from '../../../reference-explorer.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
 import { diceFor } from '../../../testing/random-node-model.js';
@@ -216,7 +217,7 @@ const endOf = (...inputs: Parameters<typeof explore>) =>
 
 describe('everyRun', () => {
   it('agrees with its definition on random models', { tags: 'long' }, () => {
-    const seedCount = process.env.PAXCHECK_SLOW === undefined ? 120 : 1000;
+    const seedCount = sampleSize(120, 1000);
     const seeds = Array.from({ length: seedCount }, (_, index) => index + 1);
     const endings = new Set(seeds.filter(isSmall).map(compare));
     expect([...endings].sort()).toEqual(['bound', 'conforms', 'cycle', 'deadEnd']);

@@ -7,7 +7,7 @@ import type {
   NodeState,
 } from '../../../../../model/nodes/types.js';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
-import { sampleOf } from '../../../../testing/sample.js';
+import { sampleOf, sampleSize } from '../../../../testing/sample.js';
 import { exploreNaively } from '../../../reference-explorer.js';
 import { runToCompletion } from '../../../search-limits.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
@@ -18,7 +18,7 @@ import { walkProtocol } from '../../random/random-walk.js';
 type Client = { readonly tries: number; readonly phase: number };
 type State = NodeState<{ clients: Client; servers: number }, number>;
 
-const SEED_COUNT = process.env.PAXCHECK_SLOW === undefined ? 24 : 300;
+const SEED_COUNT = sampleSize(24, 300);
 const NETWORKS: readonly NodeNetwork[] = ['persistent', {}, { loss: true }, { reordering: true }];
 const networkOf = (seed: number): NodeNetwork => NETWORKS[seed % NETWORKS.length]!;
 const spareFor = (seed: number): number => seed % 3;

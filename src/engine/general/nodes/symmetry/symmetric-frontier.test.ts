@@ -3,6 +3,7 @@ import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import { literalOf } from '../../../../../model/nodes/text.js';
 import type { NodeGroup, NodeNetwork } from '../../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../../model/protocol.js';
+import { sampleSize } from '../../../../testing/sample.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
 import { FLAWS, randomModel, type Flaw } from '../../../testing/random-node-model.js';
 import { ModelError } from '../../model-error.js';
@@ -79,7 +80,7 @@ const NETWORKS: NodeNetwork[] = [
   })),
 ];
 
-const MODELS_PER_CASE = process.env.PAXCHECK_SLOW === undefined ? 3 : 40;
+const MODELS_PER_CASE = sampleSize(3, 40);
 
 /** Yields the first models that are neither trivial nor too large for the naive search. */
 function* smallModels(firstSeed: number, networkOf: (seed: number) => NodeNetwork, flaw: Flaw) {
