@@ -15,6 +15,9 @@ const clusterOptions = [
   '--max-schedules=120',
 ];
 
+/** A correct release and a faulty one, both of which install within a minute. */
+const DEFAULT_RELEASES: readonly ReleaseName[] = ['etcd-raft@3.7.0', 'composable-paxos@1.0.0'];
+
 const search = (cli: string, release: ReleaseName, seed: number): Promise<Search> =>
   withStopwatch(MAX_SEARCH_SECONDS, (stopwatch, { newFolder }) =>
     searchRelease({ cli, stopwatch, folder: newFolder(), clusterOptions }, release, seed),
@@ -39,7 +42,7 @@ const subjectOf = (release: ReleaseName, bug?: Bug): SearchSubject => ({
   group: bug ? 'faulty libraries' : 'correct libraries',
   name: bug ? `${release}, ${bug.title}` : release,
   bug: bug && 'known',
-  isOptional: true,
+  isOptional: !DEFAULT_RELEASES.includes(release),
   install: () => installWithFixes(release),
   search: async ({ program }, seed) => outcomeOf(await search(program, release, seed), bug),
 });

@@ -33,6 +33,7 @@ const command = new Command('npm run compare --')
   .description('Lists what got better and worse since an earlier commit.')
   .argument('[earlier]', 'the commit to compare with', LAST_RELEASE)
   .argument('[later]', 'a commit to use in place of the checkout')
+  .option('--all', 'run every subject, as before a release, which takes hours')
   .option('--only <text...>', 'run every subject whose group or name has one of these texts')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 64))
   .parse();
@@ -50,8 +51,8 @@ function build(name: string | undefined): Build {
 }
 
 function select(subjects: readonly Subject[]): Subject[] {
-  const { only } = command.opts();
-  if (only === undefined) return subjects.filter(({ isOptional }) => !isOptional);
+  const { all = false, only } = command.opts();
+  if (only === undefined) return subjects.filter(({ isOptional }) => all || !isOptional);
   const groups = [...new Set(subjects.map(({ group }) => group))].join(', ');
   for (const text of only)
     if (!subjects.some((subject) => titleOf(subject).includes(text)))

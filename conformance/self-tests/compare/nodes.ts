@@ -34,6 +34,8 @@ interface PlantedNode {
 const SCHEDULES = 20;
 /** Finding one of these bugs, or confirming its harm, takes a minute or more. */
 const COSTLY_NODES = ['commands', 'instances first-vote', 'members pipelined first-vote'];
+/** By default, one in so many mutants is searched. */
+const MUTANT_STRIDE = 4;
 
 const plant = <Name extends string>(
   family: string,
@@ -140,9 +142,14 @@ const MUTANT_SUBJECTS = Object.entries(KNOWN_UNSAFE).flatMap(([node, { ids, muta
       throw new Error(`The mutants of ${node} have changed, so known-unsafe.ts names wrong ones.`);
     return mutated.load(mutated.mutants.find((mutant) => mutant.id === id));
   }
-  return ids.map((id) =>
-    subjectOf('mutants', { name: `${node} ${id}`, bug: 'safety', create: () => load(String(id)) }),
-  );
+  return ids.map((id, index) => ({
+    ...subjectOf('mutants', {
+      name: `${node} ${id}`,
+      bug: 'safety',
+      create: () => load(String(id)),
+    }),
+    isOptional: index % MUTANT_STRIDE !== 0,
+  }));
 });
 
 export const NODES: readonly SearchSubject[] = [

@@ -26,6 +26,22 @@ const MAX_RUNS = { correct: 200, faulty: 600 };
 /** The tests search with seed 1, so the comparison's seeds count from there. */
 const TESTED_SEEDS = 1;
 
+/** On each layer, a correct program and a faulty one; stores, faults of a machine and a lease. */
+const DEFAULT_PROGRAMS = [
+  'py_udp',
+  'py_asyncio promise',
+  'py_store local',
+  'go_rpc',
+  'go_retries late-vote',
+  'go_store twice',
+  'java_objects',
+  'java_objects unsaved',
+  'node_machine',
+  'node_machine no-lock',
+  'node_machine in-place',
+  'lease node from-reply',
+];
+
 const FIND_MISSING = {
   python: () => missingPrograms({ python3: 'python3' }),
   go: findMissingGo,
@@ -68,11 +84,13 @@ const search = (
     return { ...observeReport(report), cpuSeconds: cpuSeconds ?? 0 };
   });
 
+const nameOf = ({ name, bug }: Program): string => `${name} ${bug}`.trimEnd();
+
 const subjectOf = (program: Program): SearchSubject => ({
   group: program.bug === '' ? 'correct programs' : 'faulty programs',
-  name: `${program.name} ${program.bug}`.trimEnd(),
+  name: nameOf(program),
   bug: program.bug === '' ? undefined : 'safety',
-  isOptional: true,
+  isOptional: !DEFAULT_PROGRAMS.includes(nameOf(program)),
   install: () => program.findMissing?.(),
   search: (paxcheck, seed) => search(paxcheck, program, seed),
 });
