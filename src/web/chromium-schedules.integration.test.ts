@@ -10,8 +10,8 @@ import {
 } from '../../conformance/subjects/nodes/test-cluster.js';
 import { formatSchedulePage } from '../cli/drive/schedule-page.js';
 import type { NodeModule } from '../drive/adapter/module/node.js';
+import { driveClusterModule } from '../drive/cluster/drive.js';
 import { recordedScheduleOf } from '../drive/cluster/report/recorded-schedule.js';
-import { driveClusterModule } from '../drive/cluster/search/drive.js';
 import type { NodeAction, Schedule } from '../schedule/schedule.js';
 import { GOSSIP, GOSSIP_ACTIONS, MARKUP } from './models/testing/gossip-schedule.js';
 import {

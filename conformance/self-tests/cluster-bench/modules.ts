@@ -4,13 +4,16 @@ import { count } from '../../../src/base/base.js';
 import { type NodeModule, LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor, withDisks } from '../../../src/drive/adapter/module/setup.js';
 import type { Disks } from '../../../src/drive/adapter/temp-folder.js';
-import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
-import { openHosts } from '../../../src/drive/cluster/hosts.js';
-import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../../../src/drive/cluster/options.js';
-import { classifyFailure } from '../../../src/drive/cluster/search/failures.js';
+import { ClusterHarness } from '../../../src/drive/cluster/harness/harness.js';
+import {
+  CLUSTER_DEFAULTS,
+  simulationBoundsFor,
+} from '../../../src/drive/cluster/options/options.js';
+import { openHosts } from '../../../src/drive/cluster/run/hosts.js';
 import { runNumberOf } from '../../../src/drive/cluster/simulation/mix.js';
 import { numberRun } from '../../../src/drive/cluster/simulation/run-id.js';
 import { simulateRun } from '../../../src/drive/cluster/simulation/simulator.js';
+import { classifyFailure } from '../../../src/drive/cluster/triage/failures.js';
 import { nodeIds } from '../../../src/schedule/schedule.js';
 import { cpuSeconds } from '../../../src/tools/bench/machine.js';
 import { median } from '../../../src/tools/bench/statistics.js';

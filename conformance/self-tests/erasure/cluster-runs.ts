@@ -2,13 +2,13 @@
 
 import { type NodeModule, LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
-import type { DrivenCluster } from '../../../src/drive/cluster/cluster.js';
-import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
-import { openHosts } from '../../../src/drive/cluster/hosts.js';
-import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
+import { ClusterHarness } from '../../../src/drive/cluster/harness/harness.js';
+import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options/options.js';
+import { clusterTraceHeader } from '../../../src/drive/cluster/recording/trace-recorder.js';
+import type { DrivenCluster } from '../../../src/drive/cluster/run/cluster.js';
+import { openHosts } from '../../../src/drive/cluster/run/hosts.js';
 import { numberRun } from '../../../src/drive/cluster/simulation/run-id.js';
 import { simulateRun } from '../../../src/drive/cluster/simulation/simulator.js';
-import { clusterTraceHeader } from '../../../src/drive/cluster/trace-recorder.js';
 import { nodeIds } from '../../../src/schedule/schedule.js';
 import type { Run, RunEvent, RunHeader } from './run.js';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { EntryFields } from '../../../src/check/clients/verbatim.js';
 import { serve } from '../../../src/drive/cluster/probes/timer-probe.js';
 import { WatchedRun } from '../../../src/drive/cluster/probes/watched-run.js';
-import { UNWATCHED } from '../../../src/drive/cluster/timer-roles.js';
+import { UNWATCHED } from '../../../src/drive/cluster/timers/timer-roles.js';
 import { sampleOf } from '../../../src/testing/sample.js';
 import { createThreeNodeHarness } from '../nodes/test-cluster.js';
 import { DESIGNS } from './designs.js';

@@ -6,10 +6,13 @@ import {
   LocalClusterConnection,
 } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
-import { type HarnessModes, ClusterHarness } from '../../../src/drive/cluster/harness.js';
-import { openHosts } from '../../../src/drive/cluster/hosts.js';
-import { type ClusterOptions, CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
-import type { DriveClusterOptions } from '../../../src/drive/cluster/search/drive.js';
+import type { DriveClusterOptions } from '../../../src/drive/cluster/drive.js';
+import { type HarnessModes, ClusterHarness } from '../../../src/drive/cluster/harness/harness.js';
+import {
+  type ClusterOptions,
+  CLUSTER_DEFAULTS,
+} from '../../../src/drive/cluster/options/options.js';
+import { openHosts } from '../../../src/drive/cluster/run/hosts.js';
 import { nodeIds } from '../../../src/schedule/schedule.js';
 import { nodeModule } from '../node.js';
 

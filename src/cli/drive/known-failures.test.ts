@@ -6,7 +6,7 @@ import type { NodeModule } from '../../drive/adapter/module/node.js';
 import { withFindingsOf } from '../../drive/cluster/report/combine.js';
 import { composeClusterReport } from '../../drive/cluster/report/report.js';
 import type { ClusterSuiteResults } from '../../drive/cluster/report/suite-results.js';
-import { FailureTriage } from '../../drive/cluster/search/triage.js';
+import { FailureTriage } from '../../drive/cluster/triage/triage.js';
 import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
 import { githubFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';

@@ -8,7 +8,7 @@ import { startPaxcheck } from '../../testing/cli.js';
 import { processesWith } from '../../testing/processes.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
-import { signatureOf } from '../cluster/node-failure.js';
+import { signatureOf } from '../cluster/recording/node-failure.js';
 import { AdapterProcess, type DriverOptions } from './driver.js';
 import { DriverError } from './error.js';
 import { createNameOnlyDisks } from './temp-folder.js';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../adapter/module/node.js';
-import { driveClusterModule } from './search/drive.js';
+import { driveClusterModule } from './drive.js';
 
 function drivePreparing(ballot: unknown, declarations: Partial<NodeModule> = {}) {
   const createNode: NodeModule['createNode'] = () => ({

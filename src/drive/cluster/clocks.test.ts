@@ -4,9 +4,9 @@ import type { NodeAction } from '../../schedule/schedule.js';
 import { sampleOf } from '../../testing/sample.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
+import { driveClusterModule } from './drive.js';
 import { LongTimers } from './liveness/long-timers.js';
-import { driveClusterModule } from './search/drive.js';
-import type { PendingTimer } from './timers.js';
+import type { PendingTimer } from './timers/timers.js';
 
 const QUIET: NodeAction = { do: 'quiet', node: 'n1', steps: 50 };
 const HOUR_MS = 3_600_000;

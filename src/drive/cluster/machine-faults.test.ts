@@ -4,10 +4,10 @@ import type { Schedule } from '../../schedule/schedule.js';
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import { withDisks } from '../adapter/module/setup.js';
 import { createTemporaryDisks } from '../adapter/temp-folder.js';
+import { replaySchedule } from './replay/replay.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { ClusterReport } from './report/report.js';
-import { replaySchedule } from './search/replay.js';
 import { runClusterSuite } from './search/search.js';
 import { type Bug, hostStateFileProgram } from './testing/state-file-program.js';
 

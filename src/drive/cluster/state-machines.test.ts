@@ -7,7 +7,7 @@ import { describeOutcome } from '../../report/check/summary.js';
 import { sampleOf } from '../../testing/sample.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
-import { driveClusterModule } from './search/drive.js';
+import { driveClusterModule } from './drive.js';
 
 /**
  * In a script, `5` applies a command at index 5, and `r5` replies to it. `s5` restores a snapshot up

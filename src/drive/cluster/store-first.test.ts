@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
-import { driveClusterModule } from './search/drive.js';
+import { driveClusterModule } from './drive.js';
 
 interface Step {
   readonly node: string;

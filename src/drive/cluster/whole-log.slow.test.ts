@@ -4,7 +4,7 @@ import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { singleRoleProfileOf } from '../adapter/profiles.js';
-import { type DriveClusterOptions, driveClusterModule } from './search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 import { type PinnedBug, expectPinnedBug } from './testing/pinned-bugs.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>

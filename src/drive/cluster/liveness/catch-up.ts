@@ -1,6 +1,6 @@
 /** Every reachable replica of a log gets as far as the others. */
 
-import { ReplicaPositions } from '../replica-positions.js';
+import { ReplicaPositions } from '../progress/replica-positions.js';
 import type { LivenessProperty } from './property.js';
 
 export const CATCH_UP: LivenessProperty = {

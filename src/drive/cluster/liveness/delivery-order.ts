@@ -4,7 +4,7 @@
  */
 
 import { RandomChoices } from '../../../base/random-choices.js';
-import type { DrivenCluster, InFlightMessage } from '../cluster.js';
+import type { DrivenCluster, InFlightMessage } from '../run/cluster.js';
 
 export class DeliveryOrder {
   /** The seed is fixed, so that a `quiet` action replays. */

@@ -1,7 +1,7 @@
 /** Follows the properties of one liveness phase, which must hold one after another. */
 
 import type { LivenessCheck } from '../../../schedule/schedule.js';
-import type { DrivenCluster } from '../cluster.js';
+import type { DrivenCluster } from '../run/cluster.js';
 import { LIVENESS_PROPERTIES } from './properties.js';
 import type { LivenessProperty, Pending } from './property.js';
 

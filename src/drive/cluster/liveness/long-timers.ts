@@ -4,7 +4,7 @@
  * stuck leader and so hide a stall. While there are heartbeats, it is therefore the last resort.
  */
 
-import type { PendingTimer } from '../timers.js';
+import type { PendingTimer } from '../timers/timers.js';
 
 /** Heartbeats have stopped if there was none in this many steps. */
 const SILENCE_STEPS = 1000;

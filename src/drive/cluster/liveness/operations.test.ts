@@ -5,10 +5,10 @@ import type { Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { ClientDeed, NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
-import { coverageOfRun, mergeCoverage } from '../coverage.js';
-import { listEventGaps } from '../event-advice.js';
+import { driveClusterModule } from '../drive.js';
+import { coverageOfRun, mergeCoverage } from '../progress/coverage.js';
+import { listEventGaps } from '../report/event-advice.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import { driveClusterModule } from '../search/drive.js';
 
 interface Design {
   readonly refuses?: readonly ClientDeed[];

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import type { DrivenCluster } from '../cluster.js';
-import { Layout } from '../layout.js';
-import { Membership } from '../membership.js';
-import { OwnValues } from '../own-values.js';
-import type { TraceRecorder } from '../trace-recorder.js';
+import { Layout } from '../declarations/layout.js';
+import { OwnValues } from '../recording/own-values.js';
+import type { TraceRecorder } from '../recording/trace-recorder.js';
+import type { DrivenCluster } from '../run/cluster.js';
+import { Membership } from '../run/membership.js';
 import {
   actionsBeforeOutage,
   findLeader,

@@ -4,8 +4,8 @@ import { readSchedule } from '../../../schedule/schedule-file.js';
 import type { LivenessCheck, Schedule } from '../../../schedule/schedule.js';
 import type { NodeEvent, NodeTimer } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import type { ClusterRun } from '../harness.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
+import type { ClusterRun } from '../harness/harness.js';
 
 interface Design {
   readonly profile?: 'multi' | 'register' | 'synod';

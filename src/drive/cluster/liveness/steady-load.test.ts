@@ -3,10 +3,10 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import type { LivenessCheck } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { DrivenCluster } from '../cluster.js';
-import { ClusterHarness } from '../harness.js';
+import { driveClusterModule } from '../drive.js';
+import { ClusterHarness } from '../harness/harness.js';
 import { coverageLines } from '../report/coverage-text.js';
-import { driveClusterModule } from '../search/drive.js';
+import { DrivenCluster } from '../run/cluster.js';
 import { StuckSuspects } from '../search/stuck-suspects.js';
 
 interface Design {

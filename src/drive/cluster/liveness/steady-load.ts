@@ -4,8 +4,8 @@
  * and the work that it causes must not use up the steps of the phase.
  */
 
-import type { DrivenCluster, InFlightMessage } from '../cluster.js';
-import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
+import { MAX_EVENTS_PER_RUN } from '../recording/trace-recorder.js';
+import type { DrivenCluster, InFlightMessage } from '../run/cluster.js';
 
 /** Requests may set timers and be sent again, so under load a step counts only as this time passes. */
 const MS_PER_STEP = 10;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PendingTimer } from '../timers.js';
+import type { PendingTimer } from '../timers/timers.js';
 import { findDeferredWork } from './deferred-work.js';
 import { type HealthyRun, Observations } from './observations.js';
 import type { WatchedStep } from './watched-run.js';

@@ -1,7 +1,7 @@
 /** Finds the timers that do deferred work: those for which a request waits although nothing has failed. */
 
-import type { TimerKind } from '../timer-kinds.js';
-import type { TimerRole } from '../timer-roles.js';
+import type { TimerKind } from '../timers/timer-kinds.js';
+import type { TimerRole } from '../timers/timer-roles.js';
 import type { Observations } from './observations.js';
 import type { WatchedStep } from './watched-run.js';
 

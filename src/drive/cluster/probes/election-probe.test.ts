@@ -11,15 +11,15 @@ import {
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
-import type { ClusterRun } from '../harness.js';
-import { classifyFailure } from '../search/failures.js';
-import { splitClusterRuns } from '../search/split-cluster.js';
+import type { ClusterRun } from '../harness/harness.js';
+import { splitClusterRuns } from '../scripts/split-cluster.js';
 import { Network } from '../simulation/network.js';
 import { NodeTime } from '../simulation/node-time.js';
 import { Elections } from '../simulation/policies/elections.js';
 import { Waves } from '../simulation/policies/waves.js';
 import { type RunKind, numberRun } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
+import { classifyFailure } from '../triage/failures.js';
 import { learnTraits } from './probes.js';
 
 type Step = Required<Pick<Extract<Effects, { out?: unknown }>, 'out' | 'events' | 'timers'>>;

@@ -2,14 +2,14 @@
 
 import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import { firstMembersOf } from '../commands.js';
-import type { ClusterHarness, NodeTraits, Pace } from '../harness.js';
+import { firstMembersOf } from '../declarations/commands.js';
+import type { ClusterHarness, NodeTraits, Pace } from '../harness/harness.js';
+import type { ProbeTopic } from '../options/start-allowance.js';
 import { Network } from '../simulation/network.js';
 import { NodeTime } from '../simulation/node-time.js';
 import { Elections } from '../simulation/policies/elections.js';
 import { ALL_WAVES, Waves } from '../simulation/policies/waves.js';
-import type { ProbeTopic } from '../start-allowance.js';
-import type { TimerRoles } from '../timer-roles.js';
+import type { TimerRoles } from '../timers/timer-roles.js';
 
 const BALLOT_KINDS = ['promise', 'accept', 'accepted'];
 

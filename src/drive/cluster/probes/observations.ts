@@ -1,7 +1,7 @@
 /** The steps that probe.ts has watched, with the questions that both kinds of inference ask of them. */
 
-import { type TimerKind, findKind, listKinds } from '../timer-kinds.js';
-import type { PendingTimer } from '../timers.js';
+import { type TimerKind, findKind, listKinds } from '../timers/timer-kinds.js';
+import type { PendingTimer } from '../timers/timers.js';
 import type { WatchedStep } from './watched-run.js';
 
 type Steps = readonly WatchedStep[];

@@ -1,7 +1,7 @@
 /** Lets a register refuse the operations that it lacks, so that a run alone is as in its search. */
 
-import type { ClusterHarness } from '../harness.js';
-import { isStore } from '../store.js';
+import { isStore } from '../declarations/store.js';
+import type { ClusterHarness } from '../harness/harness.js';
 
 /** Throws DriverError. */
 export async function offerOperations(harness: ClusterHarness): Promise<void> {

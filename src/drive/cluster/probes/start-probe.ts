@@ -2,9 +2,9 @@
 
 import { segmentOf } from '../../../schedule/segment.js';
 import { DriverError } from '../../adapter/error.js';
-import { runWithoutRequests } from '../calm-start.js';
-import type { DrivenCluster, InFlightMessage } from '../cluster.js';
-import type { ClusterHarness, Joining } from '../harness.js';
+import type { ClusterHarness, Joining } from '../harness/harness.js';
+import { runWithoutRequests } from '../run/calm-start.js';
+import type { DrivenCluster, InFlightMessage } from '../run/cluster.js';
 import { shapeIn } from '../simulation/message-shape.js';
 
 const WATCHED_MS = 20_000;

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, lstatSync, openSync, readSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { runWithoutRequests } from '../calm-start.js';
-import type { DrivenCluster } from '../cluster.js';
-import type { ClusterHarness } from '../harness.js';
-import type { TimerRoles } from '../timer-roles.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import { runWithoutRequests } from '../run/calm-start.js';
+import type { DrivenCluster } from '../run/cluster.js';
+import type { TimerRoles } from '../timers/timer-roles.js';
 import { serve } from './timer-probe.js';
 import { WatchedRun } from './watched-run.js';
 

@@ -1,8 +1,8 @@
 /** Finds the timers that start campaigns and heartbeats. The other periodic ones are housekeeping. */
 
-import { type TimerKind, findKind } from '../timer-kinds.js';
-import { type TimerRole, type TimerRoles, UNWATCHED } from '../timer-roles.js';
-import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+import { type TimerKind, findKind } from '../timers/timer-kinds.js';
+import { type TimerRole, type TimerRoles, UNWATCHED } from '../timers/timer-roles.js';
+import { MAX_TICKS_PER_TIMEOUT } from '../timers/timers.js';
 import { type Observations, reportsCampaign } from './observations.js';
 import type { WatchedStep } from './watched-run.js';
 

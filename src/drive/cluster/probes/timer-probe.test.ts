@@ -13,8 +13,8 @@ import {
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
-import { findKind, listKinds } from '../timer-kinds.js';
-import type { PendingTimer } from '../timers.js';
+import { findKind, listKinds } from '../timers/timer-kinds.js';
+import type { PendingTimer } from '../timers/timers.js';
 import { watchTimers } from './timer-probe.js';
 
 const watch = async (module: NodeModule) => watchTimers(await createThreeNodeHarness(module));

@@ -3,8 +3,8 @@ import { batches } from '../../../../conformance/subjects/designs/batches.js';
 import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import { driveClusterModule } from '../search/drive.js';
 import { numberRun } from '../simulation/run-id.js';
 
 type Design = 'ops' | 'own values' | 'whole-log';

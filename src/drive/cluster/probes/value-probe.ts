@@ -8,10 +8,10 @@ import {
   isReplyWithSlot,
   pathTo,
 } from '../../../check/clients/verbatim.js';
-import type { DrivenCluster } from '../cluster.js';
-import type { ClusterHarness, NodeTraits } from '../harness.js';
-import { clientValueAt } from '../options.js';
-import type { TimerRoles } from '../timer-roles.js';
+import type { ClusterHarness, NodeTraits } from '../harness/harness.js';
+import { clientValueAt } from '../options/options.js';
+import type { DrivenCluster } from '../run/cluster.js';
+import type { TimerRoles } from '../timers/timer-roles.js';
 import { serve } from './timer-probe.js';
 import { WatchedRun } from './watched-run.js';
 

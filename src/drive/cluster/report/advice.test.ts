@@ -8,9 +8,9 @@ import type { NodeAction } from '../../../schedule/schedule.js';
 import type { HelloAnswer, NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { Terms } from '../../terms.js';
-import { describeFailing } from '../node-failure.js';
-import { driveClusterModule } from '../search/drive.js';
-import { FailureTriage } from '../search/triage.js';
+import { driveClusterModule } from '../drive.js';
+import { describeFailing } from '../recording/node-failure.js';
+import { FailureTriage } from '../triage/triage.js';
 import { describeClusterReport } from './report-text.js';
 import { composeClusterReport } from './report.js';
 

@@ -3,9 +3,9 @@
 import { plural } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import type { LabelledDetail } from '../../../report/text/drive-layout.js';
+import { describeCompleted } from '../declarations/store.js';
 import { describeOutage } from '../liveness/properties.js';
-import { ASSERTION } from '../node-failure.js';
-import { describeCompleted } from '../store.js';
+import { ASSERTION } from '../recording/node-failure.js';
 import { describeScheduleFailure } from './failure-text.js';
 import type { ClusterFinding } from './finding.js';
 import { describeNeededFaults, nameFaults } from './machine-faults.js';

@@ -4,18 +4,18 @@ import type { Verdict } from '../../../../model/rules/rules.js';
 import type { UnknownImpact } from '../../../check/diagnosis/impact-search.js';
 import { Terms } from '../../terms.js';
 import { type SuiteEvidence, impactsBehind, verdictRowFor } from '../../verdict.js';
+import { STORE_ADVICE, isStore } from '../declarations/store.js';
+import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import {
   type ClusterCoverage,
   coverageOfRun,
   missingEvidence,
   replicaJumpsOf,
-} from '../coverage.js';
-import { adviseDecisionEvents, hidesProgress, lacksWholeLogDecisions } from '../event-advice.js';
-import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { ASSERTION, isAssertion } from '../node-failure.js';
-import { describeUnreportedKinds } from '../required-kinds.js';
-import type { ReportedFailure } from '../search/failures.js';
-import { STORE_ADVICE, isStore } from '../store.js';
+} from '../progress/coverage.js';
+import { describeUnreportedKinds } from '../progress/required-kinds.js';
+import { ASSERTION, isAssertion } from '../recording/node-failure.js';
+import type { ReportedFailure } from '../triage/failures.js';
+import { adviseDecisionEvents, hidesProgress, lacksWholeLogDecisions } from './event-advice.js';
 import { type ClusterFinding, buildFinding, worstFirst } from './finding.js';
 import { type Gap, TOO_EARLY, lackOfTimeOf, listGaps } from './gaps.js';
 import type { ClusterSuiteResults } from './suite-results.js';

@@ -4,7 +4,7 @@ import { describeException, isExceptionId } from '../../../../model/rules/except
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import { mayPass } from './assessment.js';
 import { listRuledOutFaults } from './machine-faults.js';
 

@@ -1,6 +1,6 @@
 /** Says how much a cluster test has tried. */
 
-import { SYSTEMATIC_KILL_SHARE } from '../options.js';
+import { SYSTEMATIC_KILL_SHARE } from '../options/options.js';
 import { countOutages } from './assessment.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 

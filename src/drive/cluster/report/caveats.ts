@@ -3,8 +3,8 @@
 import { count } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness.js';
-import { declaredVerbatimOf } from '../trace-recorder.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import { declaredVerbatimOf } from '../recording/trace-recorder.js';
 
 interface Caveat {
   readonly headline: string;

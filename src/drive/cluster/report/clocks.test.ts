@@ -10,7 +10,7 @@ import {
 import type { NodeAction, Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from './recorded-schedule.js';
 import { describeClusterReport } from './report-text.js';
 import type { ClusterReport } from './report.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
 import { numberRun } from '../simulation/run-id.js';
 import { describeClusterReport } from './report-text.js';
 

@@ -1,8 +1,8 @@
 /** Formats what the runs of a cluster search reached. */
 
 import { count, plural } from '../../../base/base.js';
-import type { CommandCoverage } from '../commands.js';
-import type { ClusterCoverage } from '../coverage.js';
+import type { CommandCoverage } from '../declarations/commands.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
 
 interface CoveredReport {
   readonly reached: ClusterCoverage;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
 
 test.each(
   sampleOf(1, [

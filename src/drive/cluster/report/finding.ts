@@ -23,22 +23,22 @@ import {
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { Terms } from '../../terms.js';
 import { decideVerdict } from '../../verdict.js';
-import type { ClusterHarness } from '../harness.js';
+import { isOutcomeKind } from '../declarations/outcomes.js';
+import { isStore } from '../declarations/store.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import type { Laggard } from '../progress/replica-positions.js';
 import {
   ASSERTION,
   assertionMessageOf,
   failedCommandOf,
   failureOutputOf,
-} from '../node-failure.js';
-import { isOutcomeKind } from '../outcomes.js';
-import type { Laggard } from '../replica-positions.js';
-import { originOf, triggerOf } from '../search/distinct-failures.js';
-import { type ReportedFailure, findingFor } from '../search/failures.js';
-import { findHarm } from '../search/harm.js';
+} from '../recording/node-failure.js';
+import { type RunSteps, stepsOf } from '../run/steps.js';
 import type { Shrinking } from '../shrink/shrink.js';
-import { type RunSteps, stepsOf } from '../steps.js';
-import { isStore } from '../store.js';
-import { withAdapterSlips } from './adapter-slips.js';
+import { withAdapterSlips } from '../triage/adapter-slips.js';
+import { originOf, triggerOf } from '../triage/distinct-failures.js';
+import { type ReportedFailure, findingFor } from '../triage/failures.js';
+import { findHarm } from '../triage/harm.js';
 import { describeLag } from './lag.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
 

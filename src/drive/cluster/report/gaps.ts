@@ -1,8 +1,8 @@
 /** Why a cluster test cannot pass whatever it has found, each reason with its remedy. */
 
 import { count, plural } from '../../../base/base.js';
-import type { ClusterCoverage } from '../coverage.js';
-import { listEventGaps } from '../event-advice.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
+import { listEventGaps } from './event-advice.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 import { EXCUSED_REPLAY } from './unjudged-checks.js';
 

@@ -1,7 +1,7 @@
 /** Chooses the first word of a report on a cluster, where its verdict would mislead. */
 
 import type { Verdict } from '../../../../model/rules/rules.js';
-import { ASSERTION } from '../node-failure.js';
+import { ASSERTION } from '../recording/node-failure.js';
 
 /** `rule` is that of the worst finding. */
 export function headingOf(verdict: Verdict, rule?: string): 'STUCK' | 'FAILED' | undefined {

@@ -3,8 +3,8 @@
 import { count } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
-import type { Laggard } from '../replica-positions.js';
-import { triggerOf } from '../search/distinct-failures.js';
+import type { Laggard } from '../progress/replica-positions.js';
+import { triggerOf } from '../triage/distinct-failures.js';
 
 const MAX_REPEATED_MESSAGES = 6;
 

@@ -4,9 +4,9 @@ import { joinWithAnd } from '../../../base/join-with-and.js';
 import { type MachineFault, DECLARATIONS, isRuledOut } from '../../../schedule/machine-faults.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { Terms } from '../../terms.js';
-import type { ClusterCoverage } from '../coverage.js';
+import { isStore } from '../declarations/store.js';
 import { COUNTED_AS } from '../machine/machines.js';
-import { isStore } from '../store.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
 import type { ClusterFinding } from './finding.js';
 
 interface FaultText {

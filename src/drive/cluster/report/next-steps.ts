@@ -6,16 +6,16 @@ import { adviseRealTimers } from '../../adapter/host-limits.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { CommonReport } from '../../common-report.js';
 import { Terms } from '../../terms.js';
+import { isStore } from '../declarations/store.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import { ASSERTION } from '../recording/node-failure.js';
+import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
+import { listCaveats } from './caveats.js';
 import {
   adviseDamagedCommand,
   adviseDecisionEvents,
   adviseProtocolEvents,
-} from '../event-advice.js';
-import type { ClusterHarness } from '../harness.js';
-import { ASSERTION } from '../node-failure.js';
-import { isStore } from '../store.js';
-import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
-import { listCaveats } from './caveats.js';
+} from './event-advice.js';
 import type { ClusterFinding } from './finding.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
 import { adviseOnFaults } from './machine-faults.js';

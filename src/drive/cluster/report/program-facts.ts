@@ -1,7 +1,7 @@
 /** What the report on a program says beyond that on any cluster. */
 
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 
 export interface ProgramFacts {
   /** Unless the adapter says whether to restart nodes: the files that they write. */

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
 import { describeClusterReport } from './report-text.js';
 
 const drive = (module: NodeModule, runs = 0) =>

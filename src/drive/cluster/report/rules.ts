@@ -5,8 +5,8 @@ import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { type RuleResult, ruleResultOf } from '../../common-report.js';
-import type { ClusterHarness } from '../harness.js';
-import { type ReportedFailure, findingFor } from '../search/failures.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import { type ReportedFailure, findingFor } from '../triage/failures.js';
 
 export function summarizeRules(
   harness: ClusterHarness,

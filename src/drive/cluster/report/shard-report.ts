@@ -1,7 +1,7 @@
 /** Labels the report of one shard, so that `paxcheck merge` can tell whether shards belong together. */
 
 import { type Shard, formatShard } from '../../../base/shard.js';
-import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options/options.js';
 import type { ClusterReport } from './report.js';
 
 /** The options that decide which runs are performed. Time limits and threads may differ by shard. */

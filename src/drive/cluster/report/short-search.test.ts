@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { reportingOnlyDecisions } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { type DriveClusterOptions, driveClusterModule } from '../search/drive.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { numberRun } from '../simulation/run-id.js';
 import { describeClusterReport } from './report-text.js';
 

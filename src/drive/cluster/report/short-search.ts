@@ -1,7 +1,7 @@
 /** Says so if nodes whose bugs show only in rare disagreements pass after few runs. */
 
 import type { Verdict } from '../../../../model/rules/rules.js';
-import type { ClusterCoverage } from '../coverage.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
 import { comparesOnlyDecisions, summarizeRules } from './rules.js';
 import type { ClusterSuiteResults } from './suite-results.js';
 

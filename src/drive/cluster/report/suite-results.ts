@@ -1,10 +1,10 @@
 /** What a search or a replay hands to the report. */
 
 import type { Schedule } from '../../../schedule/schedule.js';
-import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { Excuse } from '../liveness/ending.js';
-import type { ReportedFailure, SearchCoverage } from '../search/failures.js';
+import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
+import type { Excuse } from '../run/phase-ending.js';
 import type { SuspectedStalls } from '../search/stuck-suspects.js';
+import type { ReportedFailure, SearchCoverage } from '../triage/failures.js';
 
 /** How closely a replay followed the actions of its schedule. */
 export interface ReplayFit {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ClusterHarness } from '../harness.js';
-import type { ReportedFailure } from '../search/failures.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import type { ReportedFailure } from '../triage/failures.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -1,9 +1,9 @@
 /** Advises failing nodes that seem to have separate roles. A bug may look the same, so the verdict stays. */
 
 import { joinWithAnd } from '../../../base/join-with-and.js';
-import type { ClusterHarness } from '../harness.js';
-import { adviseNodeRoles } from '../node-roles.js';
-import type { ReportedFailure } from '../search/failures.js';
+import { adviseNodeRoles } from '../declarations/node-roles.js';
+import type { ClusterHarness } from '../harness/harness.js';
+import type { ReportedFailure } from '../triage/failures.js';
 
 /** A few runs may leave out a node by chance. */
 const MIN_RUNS = 10;

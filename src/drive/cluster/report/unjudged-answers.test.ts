@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { driveClusterModule } from '../search/drive.js';
-import { addStatistics, createStatistics } from '../statistics.js';
+import { driveClusterModule } from '../drive.js';
+import { addStatistics, createStatistics } from '../progress/statistics.js';
 import { describeClusterReport } from './report-text.js';
 
 /** Returns correct Raft nodes whose answers for these slots do not name them. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NO_COVERAGE } from '../coverage.js';
+import { NO_COVERAGE } from '../progress/coverage.js';
 import { listUnjudgedChecks } from './unjudged-checks.js';
 
 test('a stall that was excused for a lack of members is listed as untested', () => {

@@ -1,7 +1,7 @@
 /** Names the liveness checks that showed neither a recovery nor a failure. */
 
-import type { ClusterCoverage } from '../coverage.js';
-import type { Excuse, PhaseEnding, UnjudgedReason } from '../liveness/ending.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
+import type { Excuse, PhaseEnding, UnjudgedReason } from '../run/phase-ending.js';
 
 const UNTESTED: Readonly<Record<UnjudgedReason, string>> = {
   load: 'recovery from some stalls under load (a correct cluster may be as slow with that backlog)',

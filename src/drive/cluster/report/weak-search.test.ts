@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
-import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from '../coverage.js';
-import { driveClusterModule } from '../search/drive.js';
-import { UNWATCHED } from '../timer-roles.js';
+import { driveClusterModule } from '../drive.js';
+import { type ClusterCoverage, NO_COVERAGE, mergeCoverage } from '../progress/coverage.js';
+import { UNWATCHED } from '../timers/timer-roles.js';
 import { describeClusterReport } from './report-text.js';
 import { adviseWeakSearch, describeWeakSearch, listEvidenceByKind } from './weak-search.js';
 

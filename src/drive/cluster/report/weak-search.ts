@@ -1,8 +1,8 @@
 /** Says so if a search passes although most of its runs got nowhere, and names the likely cause. */
 
 import { count, plural } from '../../../base/base.js';
-import type { ClusterCoverage } from '../coverage.js';
-import { type TimerRoles, UNWATCHED } from '../timer-roles.js';
+import type { ClusterCoverage } from '../progress/coverage.js';
+import { type TimerRoles, UNWATCHED } from '../timers/timer-roles.js';
 
 /** Faults keep some runs of any cluster from getting anywhere, but fewer than two in three. */
 const WEAK_SHARE = 1 / 3;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { sampleOf } from '../../../testing/sample.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { driveClusterModule } from './drive.js';
 
 type Design = 'resends' | 'never resends' | 'keeps silent' | 'answers on demand';
 

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { fastNode } from '../../../../conformance/subjects/fast/node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import { numberRun } from '../simulation/run-id.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const SMALL_BUDGET = { schedules: 2, runs: 0, shrinkRuns: 0, actions: 40, quietSteps: 0 };
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'node', { nodes: 2, schedules: 5, runs: 20, ...options });

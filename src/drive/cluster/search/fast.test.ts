@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type FastNodeBug, fastNode } from '../../../../conformance/subjects/fast/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { expectPinnedBug } from '../testing/pinned-bugs.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const smallBounds: DriveClusterOptions = { schedules: 40, runs: 20 };

@@ -2,10 +2,10 @@
 
 import { count, plural } from '../../../base/base.js';
 import type { Shard } from '../../../base/shard.js';
-import type { ClusterOptions } from '../options.js';
-import { USUAL_STEPS_PER_RUN } from '../start-allowance.js';
+import { requiredRunsOf, schedulesFor } from '../options/budget.js';
+import type { ClusterOptions } from '../options/options.js';
+import { USUAL_STEPS_PER_RUN } from '../options/start-allowance.js';
 import { runCountOf } from '../threads/task.js';
-import { requiredRunsOf, schedulesFor } from './budget.js';
 
 /** The time until the first announcement, and at least between two. A step may delay it further. */
 const ANNOUNCEMENT_SECONDS = 20;

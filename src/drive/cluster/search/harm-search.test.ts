@@ -3,13 +3,13 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
-import type { ClusterOptions } from '../options.js';
+import { driveClusterModule } from '../drive.js';
+import type { ClusterOptions } from '../options/options.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { composeClusterReport } from '../report/report.js';
-import { driveClusterModule } from './drive.js';
-import { judgeFailure } from './failures.js';
+import { judgeFailure } from '../triage/failures.js';
+import { FailureTriage } from '../triage/triage.js';
 import { isUnconfirmed, searchForHarm } from './harm-search.js';
-import { FailureTriage } from './triage.js';
 
 const promise = (ballot: number): NodeEvent => ({ kind: 'promise', ballot, votes: [] });
 const vote = (ballot: number, value: string): NodeEvent => ({ kind: 'accepted', ballot, value });

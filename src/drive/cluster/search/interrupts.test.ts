@@ -2,13 +2,13 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { describeHarm } from '../report/failure-text.js';
 import { buildFinding } from '../report/finding.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
-import { withShorterRun } from './failure-shrinker.js';
-import { judgeFailure } from './failures.js';
+import { withShorterRun } from '../triage/failure-shrinker.js';
+import { judgeFailure } from '../triage/failures.js';
 
 /** Returns the report that a signal would give once the progress line matches `stage`. */
 async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClusterOptions = {}) {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { withFindingsOf } from '../report/combine.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { NodeFailure } from '../report/node-failure.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 
 type Bug = 'restart' | 'commit' | 'catch-up' | 'throws' | 'invalid-event';
 

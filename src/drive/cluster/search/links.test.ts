@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { driveClusterModule } from '../drive.js';
 import type { ClusterReport } from '../report/report.js';
-import { driveClusterModule } from './drive.js';
 
 type Message = { readonly ask: unknown } | { readonly count: number; readonly value: unknown };
 

@@ -12,8 +12,8 @@ import { bundled } from '../../../testing/bundled.mjs';
 import { resultOf, startPaxcheck } from '../../../testing/cli.js';
 import { processesWith } from '../../../testing/processes.js';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
+import { driveClusterCommand } from '../drive.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { driveClusterCommand } from './drive.js';
 
 const resolvePath = (relativePath: string): string =>
   fileURLToPath(new URL(relativePath, import.meta.url));

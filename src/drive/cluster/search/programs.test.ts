@@ -6,11 +6,11 @@ import { describe, expect, test } from 'vitest';
 import { type NodeBug, nodeModule } from '../../../../conformance/subjects/node.js';
 import { reportingOnlyDecisions } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
+import { programDefaultsFor } from '../options/program-defaults.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
-import { programDefaultsFor } from './program-defaults.js';
 
 interface Habits {
   readonly bug?: NodeBug;

@@ -14,7 +14,7 @@ import {
   type DriveClusterOptions,
   driveClusterModule,
 } from '../../drive.js';
-import { openHosts } from '../hosts.js';
+import { openHosts } from '../run/hosts.js';
 import type { RunKind } from '../simulation/run-id.js';
 import { expectPinnedBug } from '../testing/pinned-bugs.js';
 import { runClusterSuite } from './search.js';

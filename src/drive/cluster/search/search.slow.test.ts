@@ -10,6 +10,8 @@ import {
 import type { Schedule } from '../../../schedule/schedule.js';
 import { storedSchedule } from '../../../testing/stored-schedule.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
+import { MAX_EVENTS_PER_RUN } from '../recording/trace-recorder.js';
 import type { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
@@ -21,8 +23,6 @@ import {
   findSchedule,
   searchForVerdict,
 } from '../testing/pinned-bugs.js';
-import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
-import { type DriveClusterOptions, driveClusterModule } from './drive.js';
 import { runClusterSuite } from './search.js';
 
 const driveNodes = (

@@ -3,8 +3,8 @@ import { sharedBallotNodes } from '../../../../conformance/subjects/shared-ballo
 import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import { singleRoleProfileOf } from '../../adapter/profiles.js';
+import { driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import { driveClusterModule } from './drive.js';
 
 const SEARCH = { schedules: 5, runs: 10, threads: 1 };
 

@@ -3,14 +3,14 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import type { ClusterOptions } from '../options.js';
+import { driveClusterModule } from '../drive.js';
+import type { ClusterOptions } from '../options/options.js';
+import { ShrinkTime } from '../options/shrink-time.js';
 import { describeClusterReport } from '../report/report-text.js';
 import { composeClusterReport } from '../report/report.js';
-import { ShrinkTime } from '../shrink-time.js';
-import { driveClusterModule } from './drive.js';
-import { findingIdOf } from './failures.js';
+import { findingIdOf } from '../triage/failures.js';
+import { FailureTriage } from '../triage/triage.js';
 import { searchForHarm } from './harm-search.js';
-import { FailureTriage } from './triage.js';
 
 const EVENTS_BY_REQUEST: Readonly<Record<string, NodeEvent[]>> = {
   'breaks-promise': [

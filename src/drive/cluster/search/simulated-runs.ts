@@ -8,13 +8,17 @@ import { availableParallelism } from 'node:os';
 import { type ExceptionId, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Shard } from '../../../base/shard.js';
 import { exceptionsIn } from '../../../check/precheck/precheck.js';
-import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { type ClusterOptions, type SimulationBounds, CLUSTER_DEFAULTS } from '../options.js';
-import { addStatistics } from '../statistics.js';
+import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
+import { requiredRunsOf } from '../options/budget.js';
+import {
+  type ClusterOptions,
+  type SimulationBounds,
+  CLUSTER_DEFAULTS,
+} from '../options/options.js';
+import { addStatistics } from '../progress/statistics.js';
 import { type WorkerSubject, type WorkerTask, runCountOf, runNumberAt } from '../threads/task.js';
 import { WorkerPool } from '../threads/worker-pool.js';
-import { requiredRunsOf } from './budget.js';
-import { classifyFailure } from './failures.js';
+import { classifyFailure } from '../triage/failures.js';
 
 /** How the simulated runs are divided among jobs and threads. */
 export interface WorkSplit {

@@ -1,10 +1,10 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 
 import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
-import { hasEarlyFaults } from '../calm-start.js';
-import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import type { LivenessProperty } from '../liveness/property.js';
-import { addLimitsOfCheck } from '../statistics.js';
+import { addLimitsOfCheck } from '../progress/statistics.js';
+import { hasEarlyFaults } from '../run/calm-start.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */

@@ -8,8 +8,8 @@
 
 import { isSameJson } from '../../../base/objects.js';
 import type { Envelope, NodeAction } from '../../../schedule/schedule.js';
-import type { DrivenCluster } from '../cluster.js';
-import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers.js';
+import type { DrivenCluster } from '../run/cluster.js';
+import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers/timers.js';
 import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CLUSTER_DEFAULTS } from '../options.js';
+import { CLUSTER_DEFAULTS } from '../options/options.js';
 import { UserShrinkBudget } from './budget.js';
 
 const budgetWith = (options = {}) =>

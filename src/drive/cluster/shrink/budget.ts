@@ -1,8 +1,8 @@
 /** Limits the effort of shrinking. */
 
-import type { ClusterRun } from '../harness.js';
-import type { NodeHosts } from '../hosts.js';
-import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options.js';
+import type { ClusterRun } from '../harness/harness.js';
+import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options/options.js';
+import type { NodeHosts } from '../run/hosts.js';
 
 /** The work that each of `--shrink-runs` adds. A limit below the default bounds only the runs. */
 const STEPS_PER_RUN = 30;

@@ -7,7 +7,7 @@
 import { RandomChoices } from '../../../base/random-choices.js';
 import { kindOfAction } from '../../../schedule/actions.js';
 import { type NodeAction, actingNode } from '../../../schedule/schedule.js';
-import { timerNameOf } from '../timers.js';
+import { timerNameOf } from '../timers/timers.js';
 import type { Matching, Step } from './adapted-run.js';
 import { kindOf, slotOf } from './message-format.js';
 

@@ -5,8 +5,8 @@ import {
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import type { ClusterOptions } from '../options.js';
-import { targetFor } from '../search/failures.js';
+import type { ClusterOptions } from '../options/options.js';
+import { targetFor } from '../triage/failures.js';
 import { UserShrinkBudget } from './budget.js';
 import { shrinkSchedule } from './shrink.js';
 

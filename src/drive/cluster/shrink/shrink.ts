@@ -19,8 +19,8 @@ import {
   keepsWrites,
 } from '../../../schedule/schedule.js';
 import { DriverError } from '../../adapter/error.js';
-import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { StopCondition } from '../trace-recorder.js';
+import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
+import type { StopCondition } from '../recording/trace-recorder.js';
 import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
 import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
 import { CutChooser, lastDeadEnds, listRepeats, listWholes } from './cuts.js';

@@ -1,7 +1,7 @@
 /** Draws the outages of simulated runs. */
 
 import type { RandomChoices } from '../../../base/random-choices.js';
-import type { Outage } from '../harness.js';
+import type { Outage } from '../harness/harness.js';
 import { findLeader, listOutages, mustProgress } from '../liveness/outages.js';
 import type { Simulation } from './policies/policy.js';
 

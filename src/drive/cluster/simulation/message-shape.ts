@@ -1,7 +1,7 @@
 /** Sorts messages into classes without knowing their protocol. A poor class only wastes steps. */
 
 import { isObject } from '../../../base/objects.js';
-import type { DrivenCluster } from '../cluster.js';
+import type { DrivenCluster } from '../run/cluster.js';
 
 /** Deep enough for an envelope around a tagged body. Deeper fields are mostly log entries. */
 const MAX_DEPTH = 3;

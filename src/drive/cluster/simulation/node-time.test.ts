@@ -11,8 +11,8 @@ import {
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { learnTraits } from '../probes/probes.js';
-import { createPlainNetwork } from '../search/plain-network.js';
-import { splitClusterRuns } from '../search/split-cluster.js';
+import { createPlainNetwork } from '../scripts/plain-network.js';
+import { splitClusterRuns } from '../scripts/split-cluster.js';
 import { DelayBoundedSearch } from '../search/systematic.js';
 import type { TimeFaults } from './node-time.js';
 import { ALL_WAVES, Waves } from './policies/waves.js';

@@ -4,9 +4,9 @@
  */
 
 import type { RandomChoices } from '../../../base/random-choices.js';
-import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import { findKind } from '../timer-kinds.js';
-import type { TimerRole, TimerRoles } from '../timer-roles.js';
+import type { DrivenCluster, InFlightMessage, PendingTimer } from '../run/cluster.js';
+import { findKind } from '../timers/timer-kinds.js';
+import type { TimerRole, TimerRoles } from '../timers/timer-roles.js';
 import { shapeIn } from './message-shape.js';
 
 /** A node's step, whose lists grow as further timers fire in it. */

@@ -6,8 +6,8 @@ import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-clu
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { Precheck } from '../../../check/precheck/precheck.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { simulationBoundsFor } from '../options.js';
-import { classifyFailure } from '../search/failures.js';
+import { simulationBoundsFor } from '../options/options.js';
+import { classifyFailure } from '../triage/failures.js';
 import { numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type RaftBug, raftModule } from '../../../../conformance/subjects/nodes/raft.js';
-import { driveClusterModule } from '../search/drive.js';
+import { driveClusterModule } from '../drive.js';
 import { type BugSearch, expectPinnedBug } from '../testing/pinned-bugs.js';
 
 const SEARCHES: Record<Exclude<RaftBug, 'right'>, Omit<BugSearch, 'faulty'>> = {

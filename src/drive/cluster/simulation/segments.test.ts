@@ -3,9 +3,9 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
-import type { TcpView } from '../cluster.js';
-import { ClusterHarness } from '../harness.js';
-import { createPlainNetwork } from '../search/plain-network.js';
+import { ClusterHarness } from '../harness/harness.js';
+import type { TcpView } from '../run/cluster.js';
+import { createPlainNetwork } from '../scripts/plain-network.js';
 import { runClusterSuite } from '../search/search.js';
 import { shapeIn } from './message-shape.js';
 import type { NodeStep } from './network.js';

@@ -10,13 +10,13 @@ import {
 import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import type { Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
-import type { ClusterHarness } from '../harness.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import { learnTraits } from '../probes/probes.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import { type DriveClusterOptions, driveClusterModule } from '../search/drive.js';
-import { handoverGroupsOf } from '../search/handovers.js';
-import { createPlainNetwork } from '../search/plain-network.js';
-import { splitClusterRuns } from '../search/split-cluster.js';
+import { handoverGroupsOf } from '../scripts/handovers.js';
+import { createPlainNetwork } from '../scripts/plain-network.js';
+import { splitClusterRuns } from '../scripts/split-cluster.js';
 import { POLICIES } from './policies/policies.js';
 import { type RunKind, numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';

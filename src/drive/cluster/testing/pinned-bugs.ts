@@ -5,9 +5,9 @@ import { withoutSearchForHarm } from '../../../../conformance/subjects/nodes/tes
 import type { Schedule } from '../../../schedule/schedule.js';
 import { storedSchedule } from '../../../testing/stored-schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import type { ClusterReport } from '../report/report.js';
-import { type DriveClusterOptions, driveClusterModule } from '../search/drive.js';
 import { type RunKind, numberRun } from '../simulation/run-id.js';
 
 /** A search among the runs of one kind. */

@@ -11,8 +11,8 @@ import type {
   NodeOutAnswer,
   StepFaults,
 } from '../../../trace/wire/wire.js';
-import { KnownChoices } from '../asked-settings.js';
-import type { NodeHosts, NodeInit, NodeRequest } from '../hosts.js';
+import { KnownChoices } from '../declarations/asked-settings.js';
+import type { NodeHosts, NodeInit, NodeRequest } from '../run/hosts.js';
 
 export type Bug =
   | 'no-sync'

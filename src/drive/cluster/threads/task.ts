@@ -4,11 +4,11 @@ import type { Shard } from '../../../base/shard.js';
 import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
 import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { DriverOptions } from '../../adapter/driver.js';
-import type { ClusterHarness, NodeTraits } from '../harness.js';
-import type { ClusterOptions, SimulationBounds } from '../options.js';
-import type { JudgedHello } from '../outcomes.js';
+import type { JudgedHello } from '../declarations/outcomes.js';
+import type { ClusterHarness, NodeTraits } from '../harness/harness.js';
+import type { ClusterOptions, SimulationBounds } from '../options/options.js';
+import type { RunStatistics } from '../progress/statistics.js';
 import { chooseMix, runNumberOf } from '../simulation/mix.js';
-import type { RunStatistics } from '../statistics.js';
 
 export interface ModuleFile {
   readonly path: string;

@@ -13,9 +13,9 @@ import { type Schedule, keepsWrites } from '../../../../schedule/schedule.js';
 import { sampleSize } from '../../../../testing/sample.js';
 import type { StateStore } from '../../../adapter/module/model-acceptor.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
+import { driveClusterModule } from '../../drive.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';
 import { describeClusterReport } from '../../report/report-text.js';
-import { driveClusterModule } from '../../search/drive.js';
 import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 

@@ -3,7 +3,7 @@ import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-
 import { RandomChoices } from '../../../../base/random-choices.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
-import { UNWATCHED } from '../../timer-roles.js';
+import { UNWATCHED } from '../../timers/timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
 import { Network } from '../network.js';
 import { NodeTime } from '../node-time.js';

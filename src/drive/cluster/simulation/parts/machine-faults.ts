@@ -3,8 +3,8 @@
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { MachineFault, PowerLoss } from '../../../../schedule/machine-faults.js';
 import { segmentOf } from '../../../../schedule/segment.js';
+import { isStore } from '../../declarations/store.js';
 import { COUNTED_AS } from '../../machine/machines.js';
-import { isStore } from '../../store.js';
 import type { Network, NodeStep } from '../network.js';
 import type { Simulation } from '../policies/policy.js';
 import type { Part } from './part.js';

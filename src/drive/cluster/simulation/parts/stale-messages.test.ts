@@ -3,7 +3,7 @@ import { polling } from '../../../../../conformance/subjects/designs/polling.js'
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveLinks } from '../../../../trace/wire/wire.js';
-import { createPlainNetwork } from '../../search/plain-network.js';
+import { createPlainNetwork } from '../../scripts/plain-network.js';
 import type { Simulation } from '../policies/policy.js';
 import { ALL_WAVES, Waves } from '../policies/waves.js';
 import { parseRunNumber } from '../run-id.js';

@@ -12,9 +12,9 @@
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import { type NodeAction, actingNode } from '../../../../schedule/schedule.js';
 import { segmentOf } from '../../../../schedule/segment.js';
-import type { DrivenCluster, InFlightMessage } from '../../cluster.js';
+import { showsProtocol } from '../../declarations/outcomes.js';
 import { PAUSE_TIMER } from '../../machine/machines.js';
-import { showsProtocol } from '../../outcomes.js';
+import type { DrivenCluster, InFlightMessage } from '../../run/cluster.js';
 import type { Network } from '../network.js';
 import type { Stage } from '../policies/stage.js';
 import type { Part } from './part.js';

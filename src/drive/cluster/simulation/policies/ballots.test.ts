@@ -10,11 +10,11 @@ import {
 import { registerModule } from '../../../../../conformance/subjects/registers/node.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
-import type { SimulationBounds } from '../../options.js';
+import { driveClusterModule } from '../../drive.js';
+import type { SimulationBounds } from '../../options/options.js';
 import { learnTraits } from '../../probes/probes.js';
-import { driveClusterModule } from '../../search/drive.js';
-import { classifyFailure } from '../../search/failures.js';
 import { searchForVerdict } from '../../testing/pinned-bugs.js';
+import { classifyFailure } from '../../triage/failures.js';
 import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 

@@ -1,6 +1,6 @@
 /** The policy of a timed run, in which each message and timer is due at some virtual time. */
 
-import type { InFlightMessage, PendingTimer } from '../../cluster.js';
+import type { InFlightMessage, PendingTimer } from '../../run/cluster.js';
 import { Agenda } from '../agenda.js';
 import type { Network } from '../network.js';
 import type { RunSettings } from './swarm.js';

@@ -12,7 +12,7 @@
  * reply alone, because on a lasting connection its next reply would bring that one along too early.
  */
 
-import type { InFlightMessage } from '../../cluster.js';
+import type { InFlightMessage } from '../../run/cluster.js';
 import type { Clients } from '../clients.js';
 import type { Mail } from './mail.js';
 import { Phases } from './phases.js';

@@ -1,6 +1,6 @@
 /** The messages of a run of contests (ballots.ts). None moves until it is asked for. */
 
-import type { InFlightMessage } from '../../cluster.js';
+import type { InFlightMessage } from '../../run/cluster.js';
 import type { Network } from '../network.js';
 import { ALL_WAVES } from './waves.js';
 

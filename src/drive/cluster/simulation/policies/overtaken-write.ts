@@ -10,9 +10,9 @@
  */
 
 import { dataOf } from '../../../../schedule/segment.js';
-import type { InFlightMessage } from '../../cluster.js';
-import type { ClusterHarness } from '../../harness.js';
-import { isStore } from '../../store.js';
+import { isStore } from '../../declarations/store.js';
+import type { ClusterHarness } from '../../harness/harness.js';
+import type { InFlightMessage } from '../../run/cluster.js';
 import { shapeIn } from '../message-shape.js';
 import type { NodeStep } from '../network.js';
 import type { Stage } from './stage.js';

@@ -5,7 +5,7 @@ import {
 } from '../../../../../conformance/subjects/nodes/calling.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
-import { type SimulationBounds, MIN_RUNS } from '../../options.js';
+import { type SimulationBounds, MIN_RUNS } from '../../options/options.js';
 import { runNumberOf } from '../mix.js';
 import { numberRun, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';

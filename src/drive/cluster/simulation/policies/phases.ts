@@ -5,7 +5,7 @@
  * A phase ends as soon as the leader goes on. One that counts old replies thus reaches fewer nodes.
  */
 
-import type { InFlightMessage } from '../../cluster.js';
+import type { InFlightMessage } from '../../run/cluster.js';
 import type { Clients } from '../clients.js';
 import { shapeIn } from '../message-shape.js';
 import type { Mail } from './mail.js';

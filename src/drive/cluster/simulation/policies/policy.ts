@@ -2,9 +2,9 @@
 
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
-import type { TcpView } from '../../cluster.js';
-import type { ClusterHarness, Stall } from '../../harness.js';
-import type { SimulationBounds } from '../../options.js';
+import type { ClusterHarness, Stall } from '../../harness/harness.js';
+import type { SimulationBounds } from '../../options/options.js';
+import type { TcpView } from '../../run/cluster.js';
 import type { Clients, ClientSettings } from '../clients.js';
 import type { Network } from '../network.js';
 import type { RunId, RunKind } from '../run-id.js';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../../base/random-choices.js';
 import { logStore } from '../../testing/log-store.js';
-import { UNWATCHED } from '../../timer-roles.js';
+import { UNWATCHED } from '../../timers/timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
 import { Network } from '../network.js';
 import { NodeTime } from '../node-time.js';

@@ -4,7 +4,7 @@
  */
 
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import type { PendingTimer } from '../../cluster.js';
+import type { PendingTimer } from '../../run/cluster.js';
 import { ANSWER_KINDS } from '../clients.js';
 import type { Stage } from './stage.js';
 import { ALL_WAVES } from './waves.js';

@@ -1,0 +1,185 @@
+/** The timers that the running nodes of a cluster have set. */
+
+import type { NodeTimer } from '../../../trace/wire/wire.js';
+import { DriverError } from '../../adapter/error.js';
+import type { DriftingClocks } from '../declarations/drifting-clocks.js';
+
+/** A timer that a node has set, with its expiry time in simulated milliseconds. */
+export interface PendingTimer {
+  readonly node: string;
+  readonly timer: string;
+  readonly dueTimeMs: number;
+  /** The delay that the node asked for. */
+  readonly afterMs: number;
+  /** Numbers the timers in the order in which they were set, which breaks ties in expiry time. */
+  readonly rank: number;
+  /**
+   * True if the node set the timer without sending anything. Its reply may be waiting for the
+   * timer, for example to batch disk writes.
+   */
+  readonly mayDeferReply: boolean;
+  /** True if the node's timers of this name have had long delays of many different magnitudes. */
+  readonly isBackOff: boolean;
+}
+
+/** Exceeding this limit is an adapter error. */
+const MAX_TIMERS_PER_NODE = 10_000;
+
+/** An unbounded back-off can pass this time, beyond which clocks round or overflow. */
+const MAX_SYNCHRONIZED_TIME_MS = 1e12;
+
+/** A back-off passes through this many powers of two on its way from a second to a minute. */
+const MIN_BACK_OFF_MAGNITUDES = 5;
+const MIN_LONG_DELAY_MS = 1000;
+
+export const NUMBER_MARK = '#';
+
+/** Many adapters number their timers. A timer's *name* is its id without the numbers. */
+export const timerNameOf = (id: string): string => id.replaceAll(/\d+/g, NUMBER_MARK);
+
+const compareExpiry = (a: PendingTimer, b: PendingTimer): number =>
+  a.dueTimeMs - b.dueTimeMs || a.rank - b.rank;
+
+export class Timers {
+  /** The simulated time in milliseconds. Without drifting clocks, only timers advance it. */
+  nowMs = 0;
+  private readonly timersByNode: ReadonlyMap<string, Map<string, PendingTimer>>;
+  private nextRank = 0;
+  private readonly magnitudesByName = new Map<string, Set<number>>();
+  /** Each node's clock at its latest input, once the clocks follow the simulated time. */
+  private readingsMs: Map<string, number> | undefined;
+
+  constructor(
+    nodes: readonly string[],
+    private readonly clocks?: DriftingClocks,
+  ) {
+    if (clocks !== undefined) this.readingsMs = new Map(nodes.map((node) => [node, 0]));
+    this.timersByNode = new Map(nodes.map((node) => [node, new Map<string, PendingTimer>()]));
+  }
+
+  /** True if a recovery could need timers that `set` leaves out. */
+  get isRunningOut(): boolean {
+    return this.clocks !== undefined && this.nowMs > MAX_SYNCHRONIZED_TIME_MS / 100;
+  }
+
+  readingOf(node: string): number | undefined {
+    return this.readingsMs?.get(node);
+  }
+
+  /** Lists all timers, earliest first. */
+  list(): PendingTimer[] {
+    const list: PendingTimer[] = [];
+    for (const timers of this.timersByNode.values())
+      for (const timer of timers.values()) list.push(timer);
+    return list.sort(compareExpiry);
+  }
+
+  /** Lists one node's timers, earliest first. */
+  listAt(node: string): PendingTimer[] {
+    return [...this.timersByNode.get(node)!.values()].sort(compareExpiry);
+  }
+
+  earliest(): PendingTimer | undefined {
+    let earliest: PendingTimer | undefined;
+    for (const timers of this.timersByNode.values())
+      for (const timer of timers.values())
+        if (earliest === undefined || compareExpiry(timer, earliest) < 0) earliest = timer;
+    return earliest;
+  }
+
+  get(node: string, timer: string): PendingTimer | undefined {
+    return this.timersByNode.get(node)?.get(timer);
+  }
+
+  /** Sets a timer, replacing the node's timer with the same id. Throws DriverError. */
+  set(node: string, { id, after = 0 }: NodeTimer, mayDeferReply: boolean): PendingTimer {
+    const timer: PendingTimer = {
+      node,
+      timer: id,
+      dueTimeMs: this.nowMs + after / (this.clocks?.get(node)!.rate ?? 1),
+      afterMs: after,
+      rank: this.nextRank++,
+      mayDeferReply,
+      isBackOff: after >= MIN_LONG_DELAY_MS && this.noteLongDelay(node, id, after),
+    };
+    const timers = this.timersByNode.get(node)!;
+    // Drifting clocks must keep their bound, whereas a timer may be late for ever.
+    if (this.clocks !== undefined && timer.dueTimeMs > MAX_SYNCHRONIZED_TIME_MS) timers.delete(id);
+    else if (timers.set(id, timer).size > MAX_TIMERS_PER_NODE)
+      throw new DriverError(
+        'ADAPTER_FLOOD',
+        `Node ${node} set more than ${MAX_TIMERS_PER_NODE} timers`,
+        {},
+        "Reuse a timer's id when you reset the timer.",
+      );
+    return timer;
+  }
+
+  /** Lets time pass on a clock that follows it, and returns its reading. Returns undefined if it cannot. */
+  wait(node: string, ms: number): number | undefined {
+    const endMs = this.nowMs + ms / (this.clocks?.get(node)?.rate ?? 1);
+    if (this.readingOf(node) === undefined || endMs > MAX_SYNCHRONIZED_TIME_MS) return undefined;
+    this.nowMs = endMs;
+    return this.takeReading(node);
+  }
+
+  /** Removes a timer and advances the time to its expiry. Returns false if it is not set. */
+  expire(node: string, id: string): boolean {
+    const timer = this.get(node, id);
+    if (timer === undefined) return false;
+    this.nowMs = Math.max(this.nowMs, timer.dueTimeMs);
+    return this.timersByNode.get(node)!.delete(id);
+  }
+
+  /**
+   * Lets the nodes' clocks follow the simulated time, and returns true if that is a change. Only a
+   * node knows how much of a delay is left on its clock, so all timers become due, and it asks again.
+   */
+  synchronize(): boolean {
+    if (this.readingsMs !== undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return false;
+    this.readingsMs = new Map();
+    for (const [node, timers] of this.timersByNode) {
+      this.readingsMs.set(node, this.takeReading(node));
+      for (const [id, timer] of timers)
+        if (timer.dueTimeMs > this.nowMs) timers.set(id, { ...timer, dueTimeMs: this.nowMs });
+    }
+    return true;
+  }
+
+  /** Once the clocks follow the simulated time, adds the milliseconds since the node's previous input. */
+  stamp<Input extends object>(node: string, input: Input): Input {
+    if (this.readingsMs === undefined) return input;
+    if (this.clocks === undefined && this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return input;
+    const previousMs = this.readingsMs.get(node)!;
+    const readingMs = this.takeReading(node);
+    this.readingsMs.set(node, readingMs);
+    return { ...input, elapsed: readingMs - previousMs };
+  }
+
+  /**
+   * Nodes count whole milliseconds. A rounded reading would exceed the bound on drift, and so fail a
+   * lease with an exact margin. An input therefore waits until the node's clock shows a whole one.
+   */
+  private takeReading(node: string): number {
+    const clock = this.clocks?.get(node);
+    if (clock === undefined) return Math.floor(this.nowMs);
+    const readingMs = clock.nextReading(this.nowMs);
+    this.nowMs = Math.max(this.nowMs, clock.timeOf(readingMs));
+    return readingMs;
+  }
+
+  clear(node: string): void {
+    this.timersByNode.get(node)?.clear();
+  }
+
+  /** Returns true if the delays so far are those of a back-off. */
+  private noteLongDelay(node: string, id: string, afterMs: number): boolean {
+    const key = `${node} ${timerNameOf(id)}`;
+    const magnitudes = this.magnitudesByName.get(key) ?? new Set();
+    this.magnitudesByName.set(key, magnitudes.add(Math.round(Math.log2(afterMs))));
+    return magnitudes.size >= MIN_BACK_OFF_MAGNITUDES;
+  }
+}
+
+/** The most timers that fire in a row to make a node time out. A node may count ticks. */
+export const MAX_TICKS_PER_TIMEOUT = 30;
