@@ -6,27 +6,37 @@
 
 import { provenanceOf } from '../trace/provenance.js';
 import type { Trace } from '../trace/trace.js';
-import type { TraceHeader } from '../trace/wire/wire.js';
 import type { Finding } from './rules/finding.js';
-import type { CheckOptions, CheckResult } from './types/result.js';
+import type { OrderedEventConsumer } from './types/profile.js';
+import type { CheckResult, WatchedCheckOptions } from './types/result.js';
 
-/** Returns the header of the second reading, or undefined if the acceptors are known. */
-export function withoutUnknownAcceptors(header: TraceHeader): TraceHeader | undefined {
-  const { unknownAcceptors, ...provenance } = provenanceOf(header) ?? {};
-  if (unknownAcceptors === undefined) return undefined;
-  const nodes = header.nodes.map((node) =>
+/** The input of one check of a run. */
+export interface Reading<T = Trace> {
+  readonly traces: readonly T[];
+  readonly options: WatchedCheckOptions;
+  readonly orderConsumer?: OrderedEventConsumer | undefined;
+}
+
+/**
+ * Returns the reading without the unknown acceptors, if there are any, and then the declared one.
+ * Each has its own budget, so that they differ only in their acceptors. Only the last is exported.
+ */
+export function readingsOf<T extends Pick<Trace, 'header'>>(declared: Reading<T>): Reading<T>[] {
+  const { traces, options } = declared;
+  const { unknownAcceptors, ...provenance } = provenanceOf(traces[0]!.header) ?? {};
+  if (unknownAcceptors === undefined) return [declared];
+  const nodes = traces[0]!.header.nodes.map((node) =>
     unknownAcceptors.includes(node.id)
       ? { ...node, roles: node.roles.filter((role) => role !== 'acceptor') }
       : node,
   );
-  return Object.assign({}, header, { nodes, 'x-log': provenance });
+  const header = { ...traces[0]!.header, nodes, 'x-log': provenance };
+  const budget = options.explorations && { explorations: { ...options.explorations } };
+  return [
+    { traces: traces.map((trace) => ({ ...trace, header })), options: { ...options, ...budget } },
+    declared,
+  ];
 }
-
-export const withHeader = (trace: Trace, header: TraceHeader): Trace => ({ ...trace, header });
-
-/** Gives the second reading a budget of its own, so that the two differ only in their acceptors. */
-export const withOwnBudget = (options: CheckOptions): CheckOptions =>
-  options.explorations ? { ...options, explorations: { ...options.explorations } } : options;
 
 /** The readings may merge per-node traces differently, so their line numbers cannot be compared. */
 const isSameViolation = (a: Finding, b: Finding): boolean =>
@@ -40,15 +50,17 @@ function withoutViolations(result: CheckResult): CheckResult {
   return { ...rest, findings: [], first: undefined, consequence: undefined };
 }
 
-/** `counted` is the result if the unknown acceptors count towards quorums, `second` if not. */
-export function combineReadings(counted: CheckResult, second: CheckResult): CheckResult {
+/** Takes a result for each of `readingsOf`, in that order. */
+export function combineReadings(results: readonly CheckResult[]): CheckResult {
+  const [reduced, counted] = [results[0]!, results.at(-1)!];
+  if (results.length === 1) return counted;
   const { header } = counted.trace;
   const nodes = provenanceOf(header)!.unknownAcceptors!;
   // A trace that is shrunk or exported from the result must have both readings again.
   const doubt = { nodes: header.nodes, 'x-log': provenanceOf(header) };
   const uncounted = {
-    ...second,
-    trace: withHeader(second.trace, { ...second.trace.header, ...doubt }),
+    ...reduced,
+    trace: { ...reduced.trace, header: { ...reduced.trace.header, ...doubt } },
   };
   const readings = [counted, uncounted];
   const isShared = (finding: Finding): boolean =>
