@@ -10,11 +10,20 @@ import { type Learning, withOutsideFacts } from '../../../rules/outside-facts.js
 import type { TransitionOutcome } from '../slots/state-cache.js';
 import type { CandidateViolations } from './candidate-violations.js';
 
+/** An `accepted` that cannot be a vote, and is valid only as a copy of its slot's decision. */
+interface Copy {
+  readonly slot: number;
+  readonly event: AcceptedEvent;
+  readonly line: number;
+  readonly outcome: TransitionOutcome;
+  /** True if a crash or gap came next. Another node's decision then counts, and may be merged later. */
+  isInterrupted?: true;
+}
+
 export class AwaitedCopies {
   private readonly decisions = new AwaitedDecisions();
   private readonly learningsBySlot = new Map<number, Map<string, Learning>>();
-  /** For each entry whose decision has not followed, a function that judges it at the end. */
-  private readonly unconfirmed = new Set<() => void>();
+  private readonly unjudged = new Set<Copy>();
 
   constructor(
     private readonly checker: CheckerContext,
@@ -26,39 +35,38 @@ export class AwaitedCopies {
     this.decisions.feed(event);
   }
 
-  add(slot: number, event: AcceptedEvent, line: number, outcome: TransitionOutcome): void {
-    const { nextState, lacksProposal } = outcome.transition;
-    const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
-    let nextStep: NextStep | undefined;
-    const judge = (): void => {
-      this.unconfirmed.delete(judge);
-      const isLearned =
-        nextStep === 'interruption'
-          ? this.isDecided(slot)
-          : nextStep === 'decision' || nextStep === 'snapshot';
-      if (isLearned)
-        markException(this.checker, 'copied-vote', { event, line, slot, lacksProposal });
-      else this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
-    };
-    const settle = (next: NextStep): void => {
-      nextStep = next;
-      if (next === 'snapshot') this.recordLearning(slot, entryKeyOf(event), 'next');
-      if (next === 'other') this.recordLearning(slot, entryKeyOf(event), 'not next');
-      // After a crash, another node's decision counts, and that may be merged later.
-      if (next !== 'interruption') judge();
-    };
-    this.unconfirmed.add(judge);
-    this.decisions.add(event.at, { slot, settle });
+  add(copy: Copy): void {
+    this.unjudged.add(copy);
+    const settle = (next: NextStep): void => this.settle(copy, next);
+    this.decisions.add(copy.event.at, { slot: copy.slot, settle });
   }
 
-  private recordLearning(slot: number, key: string, learning: Learning): void {
+  private settle(copy: Copy, next: NextStep): void {
+    if (next === 'snapshot') this.recordLearning(copy, 'next');
+    if (next === 'other') this.recordLearning(copy, 'not next');
+    if (next === 'interruption') copy.isInterrupted = true;
+    else this.judge(copy, next !== 'other');
+  }
+
+  private judge(copy: Copy, isLearned: boolean): void {
+    this.unjudged.delete(copy);
+    const { slot, event, line, outcome } = copy;
+    const { nextState, lacksProposal } = outcome.transition;
+    const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
+    if (isLearned) markException(this.checker, 'copied-vote', { event, line, slot, lacksProposal });
+    else this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
+  }
+
+  private recordLearning({ slot, event }: Copy, learning: Learning): void {
+    const key = entryKeyOf(event);
     const learnings = this.learningsBySlot.get(slot) ?? new Map<string, Learning>();
     if (learnings.get(key) !== 'not next')
       this.learningsBySlot.set(slot, learnings.set(key, learning));
   }
 
   end(): void {
-    for (const judge of this.unconfirmed) judge();
+    for (const copy of this.unjudged)
+      this.judge(copy, copy.isInterrupted === true && this.isDecided(copy.slot));
   }
 
   /** Adds to a slot's header what the slot's own events do not show. */
