@@ -21,7 +21,7 @@ interface Coverage {
 export class ChosenPrefix {
   /** The lines that stay unjudged if the trace logs no votes. */
   private readonly linesBeforeVotes = new PassedOverLines();
-  private hasFindingBeforeVotes = false;
+  private countBeforeVotes = 0;
   private knownLength = 0;
   /** The length up to which the ballots of the chosen entries may be reconstructed wrongly. */
   private doubtfulLength = 0;
@@ -30,21 +30,27 @@ export class ChosenPrefix {
 
   /** Takes note of newly chosen entries, and returns true if there are any. */
   advance(): boolean {
-    const { last, length } = this.log;
+    const { length } = this.log;
     if (length <= this.knownLength) return false;
-    const { classifier, doubts, symbols } = this.checkerState;
-    const logsReplication = symbols.isComplete('accept') && symbols.isComplete('accepted');
-    if (!logsReplication || classifier.hasProvisionalFinding || doubts.exist) {
-      // Events may still state that the latest leader wrote the entries, and that they are chosen.
-      const stated = this.checkerState.stated.find(last.ballot);
-      const isStated = stated !== undefined && stated.chosen.length >= length;
-      const doubtfulLength = isStated
-        ? Math.min(length, Math.max(stated.start.length, last.start))
-        : length;
-      if (doubtfulLength > this.knownLength) this.doubtfulLength = doubtfulLength;
-    }
+    const guessedLength = this.mayLackReplication ? this.unstatedLength : 0;
+    if (guessedLength > this.knownLength) this.doubtfulLength = guessedLength;
     this.knownLength = length;
     return true;
+  }
+
+  /** True if an append or a vote may be missing so far. */
+  private get mayLackReplication(): boolean {
+    const { classifier, doubts, symbols } = this.checkerState;
+    const logsReplication = symbols.isComplete('accept') && symbols.isComplete('accepted');
+    return !logsReplication || classifier.hasProvisionalFinding || doubts.exist;
+  }
+
+  /** The chosen log's length, less the entries that events state its last leader wrote and got chosen. */
+  private get unstatedLength(): number {
+    const { last, length } = this.log;
+    const stated = this.checkerState.stated.find(last.ballot);
+    if (stated === undefined || stated.chosen.length < length) return length;
+    return Math.min(length, Math.max(stated.start.length, last.start));
   }
 
   /** Returns false if missing events, or a node's initial log, may hide the entry's ballot. */
@@ -112,15 +118,10 @@ export class ChosenPrefix {
   ): boolean {
     const { checkerState } = this;
     if (upto === 0) return true;
-    const needsVotes = !this.logsVotes && !allows(guard, context);
-    // If the header declares votes complete, then their absence is evidence.
-    if (needsVotes && checkerState.symbols.isComplete('accepted'))
-      checkerState.seenKinds.add('accepted');
-    else if (needsVotes) {
-      this.linesBeforeVotes.add('no-chosen-value', { event, line: checkerState.line });
+    if (!this.logsVotes && !allows(guard, context)) {
+      this.recordMissingVotes(event);
       // Such findings are dropped if no vote follows, so they must not crowd out the others.
-      if (this.hasFindingBeforeVotes) return false;
-      this.hasFindingBeforeVotes = true;
+      if (this.countBeforeVotes > 1) return false;
     }
     // Votes in a blind spot may have chosen the entries, just as they may for a decision.
     const decision: TraceEvent = { at: event.at, kind: 'decided', upto };
@@ -136,6 +137,16 @@ export class ChosenPrefix {
       // A client or a state machine has already seen the entries, so the impact needs no search.
       severity: 'consensus',
     }));
+  }
+
+  /** If the header declares votes complete, their absence is evidence, for all rules from now on. */
+  private recordMissingVotes(event: TraceEvent): void {
+    const { line, seenKinds, symbols } = this.checkerState;
+    if (symbols.isComplete('accepted')) seenKinds.add('accepted');
+    else {
+      this.linesBeforeVotes.add('no-chosen-value', { event, line });
+      this.countBeforeVotes += 1;
+    }
   }
 
   passedOver(): PassedOver[] {
