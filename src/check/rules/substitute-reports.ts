@@ -31,6 +31,9 @@ import { translateVotes } from './symbol-table.js';
 export const mayReportSubstitutes = (header: TraceHeader, node: string): boolean =>
   allowsShortcuts(header) && mayBeLeader(header, node);
 
+const isLearner = ({ nodes }: TraceHeader, node: string): boolean =>
+  nodes.some(({ id, roles }) => id === node && roles.includes('learner'));
+
 type Report = Pick<SubstituteContext, 'history' | 'promise'>;
 
 /** Returns the promise's highest report, unless it has none or its node may report no substitute. */
@@ -88,10 +91,10 @@ export function neededSubstitute(
 ): SubstituteContext | undefined {
   const report = reportOf(checker, event);
   if (report === undefined) return undefined;
-  return mayBeCast(checker, event.at, report) &&
-    promiseReportsHighestVote['no-higher-vote-was-cast']!.holds(report)
-    ? undefined
-    : substituteContextOf(checker, event.at, report);
+  const isHighestVote =
+    mayBeCast(checker, event.at, report) &&
+    promiseReportsHighestVote['no-higher-vote-was-cast']!.holds(report);
+  return isHighestVote ? undefined : substituteContextOf(checker, event.at, report);
 }
 
 export function substituteContextOf(
@@ -107,6 +110,7 @@ export function substituteContextOf(
     isProposalJustified(checker, vote, undefined);
   const hasLoggedDecision = state.decisionOf(node) === vote.value;
   const chosenIn = lowestChoosingBallot(checker, vote, hasLoggedDecision);
+  const mayHaveDecidedUnlogged = chosenIn < Infinity && !isComplete(checker, 'decided');
   return {
     ...report,
     proposals: mayBeUnloggedProposal ? [vote] : state.accepts,
@@ -114,7 +118,7 @@ export function substituteContextOf(
     ledBallot: isComplete(checker, 'prepare')
       ? highestLedBallot(state.ballotOwners, node)
       : Infinity,
-    hasDecided: hasLoggedDecision || (chosenIn < Infinity && !isComplete(checker, 'decided')),
+    hasDecided: hasLoggedDecision || mayHaveDecidedUnlogged,
   };
 }
 
@@ -125,9 +129,7 @@ export function substituteContextOf(
 export function doubtfulChosenReports(checker: CheckerContext, event: PromiseEvent): PromiseVote[] {
   const { symbols, state } = checker;
   const { possible } = chosenReportsIn(checker, event);
-  if (possible.length === 0) return [];
-  if (!symbols.header.nodes.some(({ id, roles }) => id === event.at && roles.includes('learner')))
-    return [];
+  if (possible.length === 0 || !isLearner(symbols.header, event.at)) return [];
   const { history } = state.acceptors[symbols.acceptors.indexOf(event.at)]!;
   const ballot = symbols.rankOf(event.ballot);
   return possible.filter((report) => {
@@ -174,7 +176,6 @@ export function maySubstituteHide(checker: CheckerContext, hiddenVote: Vote): bo
       ({ vote, ...promise }) =>
         vote !== null &&
         vote.ballot < hiddenVote.ballot &&
-        hiddenVote.ballot < promise.ballot &&
         allows(
           keepsChosenVote,
           substituteContextOf(checker, node, { history, promise: { ...promise, vote } }),
@@ -183,7 +184,7 @@ export function maySubstituteHide(checker: CheckerContext, hiddenVote: Vote): bo
   });
 }
 
-/** Assumes that the reported proposal was sent, and that its value was chosen early enough. */
+/** Assumes that the proposal was sent, and chosen early enough for a node that has led to know it. */
 export const assumingChoice = (
   checker: CheckerContext,
   context: SubstituteContext,
