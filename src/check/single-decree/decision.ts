@@ -2,10 +2,10 @@
  * Analyses one consensus instance: a single-decree trace, a register's update, or one slot of a
  * replicated log.
  *
- * The trace is checked up to twice. The first pass trusts the header's list of fully logged event
- * kinds, and tests whether unlogged parts of the run could explain each violation. If they could
- * explain every violation found, a second pass assumes that events of any kind may be missing. The
- * second pass finds the contradictions that no missing event explains.
+ * The *closed* reading trusts the header's list of complete event kinds. If missing events could
+ * explain all its violations, the *open* reading assumes that any kind may be missing, and finds the
+ * contradictions that remain. Four doubts add passes: an unknown member, an implausible silent trim
+ * and a guessed value each take another open reading, and an unlogged trim repeats them all.
  */
 
 import type { Trace } from '../../trace/trace.js';
@@ -43,16 +43,17 @@ export interface DecisionOptions extends CheckOptions {
    * The events that are valid in no interleaving, if the trace was merged from per-node log files.
    */
   readonly unexplained?: MergedTrace['unexplained'];
-  /** If false, the first pass over the trace skips the search for unlogged events. */
+  /** If false, the closed reading skips the search for unlogged events. */
   readonly shouldSearchHiddenEvents?: boolean;
 }
 
-/**
- * The step limit of the second pass, which assumes that any event may be missing. That pass only
- * looks for additional contradictions, so its limit is lower than the first pass's, unless the
- * logged events already show two chosen values or the trace may pass.
- */
+/** The open reading's step limit if it can only add a contradiction to an inconclusive trace. */
 const MAX_OPEN_STEPS = 20_000;
+
+const UNKNOWN_MEMBER: TraceHeader['nodes'][number] = {
+  id: '(unknown member)',
+  roles: ['acceptor', 'leader'],
+};
 
 /**
  * Analyses one consensus instance. The trace must have its omitted fields filled in by
@@ -64,9 +65,14 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
   const analysis = readClosedThenOpen(withAbsentAcceptors(trace, options), options);
   if (spots === undefined || slot === undefined) return analysis;
   return allowingUnloggedTrims(analysis, spots, (lenientTrace) =>
-    readClosedThenOpen(lenientTrace, { ...options, explorations: { left: 0 } }),
+    readClosedThenOpen(lenientTrace, withoutImpactSearch(options)),
   );
 }
+
+const withoutImpactSearch = (options: DecisionOptions): DecisionOptions => ({
+  ...options,
+  explorations: { left: 0 },
+});
 
 function withAbsentAcceptors(trace: Trace, { visibility }: DecisionOptions): Trace {
   const { spots } = visibility ?? {};
@@ -95,7 +101,7 @@ function searchHiddenEvents(reading: Analysis, options: DecisionOptions): Analys
   const lines = silentTrimLines(reading.trace, options.visibility, false);
   const trace = withFloorsAt(reading.trace, lines);
   const analysis = withHiddenEvents({ ...reading, trace }, options, options.visibility);
-  return analysis.trace === trace ? { ...analysis, trace: reading.trace } : analysis;
+  return { ...analysis, trace: reading.trace };
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
@@ -119,10 +125,11 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
 
   const plausibleTrims = possibleTrims.filter((line) => isPlausibleTrim(trace, line, visibility));
   if (plausibleTrims.length === possibleTrims.length) return analysis;
-  const plausibleReading = withContradictions(closedReading, plausibleTrims, {
-    ...options,
-    explorations: { left: 0 },
-  });
+  const plausibleReading = withContradictions(
+    closedReading,
+    plausibleTrims,
+    withoutImpactSearch(options),
+  );
   const finding = plausibleReading.findings.find(isSafetyFinding);
   if (finding === undefined) return plausibleReading;
   const resolution = { needs: ['trim'], blindSpots: unresolved[0]!.resolution.blindSpots };
@@ -145,22 +152,11 @@ function withContradictions(
       : scaledByLimit(options.limits, 'unlogged-steps', MAX_OPEN_STEPS),
   );
   const openOptions = { ...options, maxSteps };
-  if (options.visibility?.spots.mayHaveUnknownMember === true) {
-    const largerClusterTrace = { ...trace, header: withUnknownMember(trace.header) };
-    if (
-      !hasViolation(
-        checkWithAllKindsIncomplete(largerClusterTrace, {
-          ...openOptions,
-          explorations: { left: 0 },
-        }),
-      )
-    )
-      return closedReading;
-  }
-  const openReading = checkWithAllKindsIncomplete(trace, openOptions);
+  if (isExplainedByUnknownMember(trace, openOptions)) return closedReading;
+  const openReading = readOpen(trace, openOptions);
   const { explanation } = openReading;
-  // An excuse needs a run that explains the events.
-  if (mayPass && explanation?.outcome === 'spent')
+  const lacksRunForExcuse = mayPass && explanation?.outcome === 'spent';
+  if (lacksRunForExcuse)
     return { ...closedReading, explanation, gaps: [...closedReading.gaps, ...openReading.gaps] };
   if (!hasViolation(openReading)) return closedReading;
   const definiteReading = withoutGuessedViolations(openReading, openOptions);
@@ -174,7 +170,7 @@ const withViolationsOf = (
   analysis: Analysis,
 ): Analysis => ({ ...analysis, findings, first, impact, quorumUses });
 
-function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
+function readOpen(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
   const events = isFastPaxos(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
   const openTrace = inferOmittedFields({
@@ -185,10 +181,12 @@ function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analy
   return withHiddenEvents(readDecision(openTrace, options), options);
 }
 
-const withUnknownMember = (header: TraceHeader): TraceHeader => ({
-  ...header,
-  nodes: [...header.nodes, { id: '(unknown member)', roles: ['acceptor', 'leader'] }],
-});
+function isExplainedByUnknownMember(trace: Trace, options: DecisionOptions): boolean {
+  if (options.visibility?.spots.mayHaveUnknownMember !== true) return false;
+  const nodes = [...trace.header.nodes, UNKNOWN_MEMBER];
+  const largerTrace = { ...trace, header: { ...trace.header, nodes } };
+  return !hasViolation(readOpen(largerTrace, withoutImpactSearch(options)));
+}
 
 /**
  * Handles a trace for which another guess at the omitted fields might fit better. The lines that
@@ -202,12 +200,11 @@ function withoutGuessedViolations(reading: Analysis, options: CheckOptions): Ana
   if (!hasViolation(analysis) || !mayHaveWrongGuess(trace))
     return withoutGuessedCounterexample(analysis);
 
-  const certainReading = checkWithAllKindsIncomplete(withoutUnknownValues(trace), options);
+  const certainReading = readOpen(withoutUnknownValues(trace), options);
   if (hasViolation(certainReading)) return withViolationsOf(certainReading, analysis);
   const guessedFindings = findings.filter(dependsOnValues);
-  if (findings.some((finding) => isSafetyFinding(finding) && !dependsOnValues(finding)))
-    return withoutGuessedCounterexample(analysis);
   const otherFindings = findings.filter((finding) => !dependsOnValues(finding));
+  if (otherFindings.some(isSafetyFinding)) return withoutGuessedCounterexample(analysis);
   return {
     ...analysis,
     findings: otherFindings,
