@@ -15,9 +15,15 @@ export interface FaultyInput {
 
 export type MachineFault = 'powerFailure' | 'kill' | keyof StepFaults;
 
+/** What a fault has done beyond delaying or losing a message. Each kind has its own fix. */
+export type Damage = 'lostWrite' | 'earlyReply' | 'tornFile' | 'race';
+
 export interface MetFault {
   readonly fault: MachineFault;
   readonly text: string;
+  readonly damage?: Damage;
+  /** Set if shrinking has run to its end, and no milder fault in this one's place has failed. */
+  readonly isNeeded?: true;
 }
 
 /** Any action of a schedule. Only an input or a crash has faults. */

@@ -8,6 +8,7 @@ import { storedScheduleFile } from '../../../src/testing/stored-schedule.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 import { type DriveProgram, canDrive, flatten, prepareProgram } from './drive-program.js';
 import {
+  MACHINE_FIXES,
   MACHINE_PROGRAMS,
   MACHINE_REPORTS,
   PLANTED_BUGS,
@@ -38,6 +39,12 @@ const PROGRAMS = [
   ...MACHINE_PROGRAMS.map((name) => ({ name, bugs: Object.entries(MACHINE_REPORTS) })),
 ];
 
+/** A replay tries no milder fault, so it cannot tell a refused connection from a lost message. */
+const { 'failed-send': _, ...REPLAY_FIXES }: Readonly<Record<string, string>> = MACHINE_FIXES;
+
+const listFixesIn = (report: string): string[] =>
+  [...new Set(Object.values(MACHINE_FIXES))].filter((fix) => report.includes(fix));
+
 /** Returns the first schedule that shows the bug, and fits the correct program too. */
 function search(drive: DriveProgram, bug: string, report: RegExp): string {
   const file = join(temporaryFolder(), 'failure.json');
@@ -62,6 +69,8 @@ describe.each(PROGRAMS.filter(({ name }) => canDrive(name)))(
       const file = await storedScheduleFile(`${name}/${bug}`, () => search(drive, bug, report));
       const faulty = drive(bug, `--replay=${file}`);
       expect(flatten(faulty)).toMatch(report);
+      expect(listFixesIn(flatten(faulty))).toEqual([REPLAY_FIXES[bug] ?? []].flat());
+      expect(flatten(faulty)).not.toContain('This failure needs');
       expect(faulty.status).toBe(faulty.stdout.startsWith('FAILED') ? 4 : 1);
       // A store reports neither of these. Only its own messages, which are capitalized, have the words.
       if (name === 'go_store')

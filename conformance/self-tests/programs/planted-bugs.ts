@@ -47,6 +47,17 @@ export const MACHINE_REPORTS = {
   'failed-send': /^UNSAFE/,
 };
 
+/** The fix that each of those bugs must get, and that no other bug may. */
+export const MACHINE_FIXES: Readonly<Record<keyof typeof MACHINE_REPORTS, string>> = {
+  'no-sync': 'sync the file that it wrote',
+  'no-folder-sync': 'sync the file that it wrote',
+  'in-place': 'Write the new state to a temporary file',
+  'no-lock': 'Hold one lock',
+  'shared-slot': 'Let them take turns',
+  'one-read': 'Mark where each message ends',
+  'failed-send': 'Treat it like a lost message',
+};
+
 /** Those that make the nodes disagree. */
 export const MACHINE_BUGS = Object.keys(MACHINE_REPORTS).filter((bug) => bug !== 'one-read');
 

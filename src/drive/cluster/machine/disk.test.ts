@@ -197,6 +197,25 @@ describe('a power failure', () => {
 });
 
 describe('a kill within a step', () => {
+  test.each<[script: string, before: number, torn: string | undefined]>([
+    ['truncate a 0; write a new', 1, undefined],
+    ['truncate a 0; write a new', 2, 'a empty'],
+    ['truncate a 0; write a new; sync a', 3, undefined],
+    ['truncate a 0; write a new; truncate a 0; write a newer', 3, undefined],
+    ['create b; write b new', 2, 'b empty'],
+    ['write a head; write a body', 1, undefined],
+    ['write a head; write a body', 2, 'a half written'],
+    ['write a one; sync a; write a two', 3, undefined],
+    ['write empty one', 1, undefined],
+    ['create b; write b head; write b body; rename b a', 2, undefined],
+    ['create b; write b head; write b body; rename b a', 3, undefined],
+    ['create b; write b new; remove a; rename b a', 4, 'a missing'],
+  ])('%s, before operation %i, tears %s', (script, before, torn) => {
+    const node = new Node({ a: 'old', empty: '' });
+    node.step(script);
+    expect(node.disk.crash(before, undefined).tornFile).toBe(torn);
+  });
+
   test('says between which operations it falls', () => {
     const node = new Node({ s: 'old' });
     node.step('truncate s 0; write s new');

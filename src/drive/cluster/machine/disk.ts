@@ -7,17 +7,23 @@
  * databases assume that.
  */
 
+import { posix } from 'node:path';
 import type { PowerLoss } from '../../../schedule/machine-faults.js';
 import type { FileOperation } from '../../../trace/wire/wire.js';
 import { describeKill, describeLosses } from './crash-text.js';
+import { listTornFiles } from './damage.js';
 import { FOLDER, FileHistory, changesContents } from './file-history.js';
 import { listDifferences, readFolder, rewriteFolder } from './node-folder.js';
 import { keptAtPowerFailure } from './power-failure.js';
 
 /** What a crash has done to the files. */
-export interface Damage {
+export interface CrashEffects {
   readonly kill?: string;
+  /** Names a file that the kill has left unusable, as in `state.json empty`. */
+  readonly tornFile?: string;
   readonly powerFailure?: string;
+  /** False if a kill earlier in the step could have left the same files and sent the same messages. */
+  readonly hasLostWrite?: boolean;
   /** True if a power failure has tested the node's syncs, which needs listed writes and no hidden file. */
   readonly hasTestedSyncs?: boolean;
 }
@@ -59,13 +65,13 @@ export class Disk {
   }
 
   /** The crash falls before this operation of the latest step, counted from 1, or else after the step. */
-  crash(before: number | undefined, loss: PowerLoss | undefined): Damage {
-    const damage = before === undefined && loss === undefined ? {} : this.undo(before, loss);
+  crash(before: number | undefined, loss: PowerLoss | undefined): CrashEffects {
+    const effects = before === undefined && loss === undefined ? {} : this.undo(before, loss);
     this.settle();
-    return damage;
+    return effects;
   }
 
-  private undo(before: number | undefined, loss: PowerLoss | undefined): Damage {
+  private undo(before: number | undefined, loss: PowerLoss | undefined): CrashEffects {
     const { history, stepStart } = this;
     const { changes } = history;
     const hidden = this.listHiddenFiles();
@@ -77,7 +83,19 @@ export class Disk {
       listDifferences(history.treeAfter(later), left).filter((path) => !hidden.includes(path));
     rewriteFolder(this.folder, listChangedFrom(changes), left, history.latestPathsOf(kept));
     const lostPaths = listChangedFrom(done);
+    const cut = changes[done.length];
+    const torn = (cut ? listTornFiles(history, stepStart, done.length) : []).find(
+      ([path]) => !hidden.includes(path) && !lostPaths.includes(path),
+    );
+    // The node may yet have synced the changes that it made after its latest output.
+    const exposed = done.filter(
+      ({ out, events }, index) => !cut || index < stepStart || out < cut.out || events < cut.events,
+    );
+    const isEmptied = (path: string): boolean =>
+      left.get(path)?.length === 0 && history.namesAfter(changes).has(path);
     return {
+      ...(torn && { tornFile: `${posix.basename(torn[0])} ${torn[1]}` }),
+      hasLostWrite: !new Set(exposed).isSubsetOf(new Set(kept)) || lostPaths.some(isEmptied),
       hasTestedSyncs: loss !== undefined && hidden.length === 0 && done.some(changesContents),
       ...(before !== undefined && { kill: describeKill(changes.slice(stepStart), before) }),
       ...(lostPaths.length > 0 && { powerFailure: describeLosses(history, done, kept, lostPaths) }),

@@ -11,7 +11,8 @@ function markReply(recipients: string[], out: number, hasSync = true) {
     out: recipients.map((to) => ({ to, message: { type: 'accepted' } })),
     files: kinds.map((kind) => ({ do: kind, path: 'log', out, events: 0 })),
   };
-  return machines.takeStep('n1', answer, 0, {}, 'n2').points[0]!.unsyncedReply;
+  const action = { do: 'deliver', from: 'n2', to: 'n1', message: {} } as const;
+  return machines.takeStep('n1', answer, 0, action).points[0]!.unsyncedReply;
 }
 
 test('marks the point between a reply and its sync', () => {

@@ -1,11 +1,15 @@
 /** The machines of one run of a program: their disks, and the faults that each step has met. */
 
+import { posix } from 'node:path';
 import {
+  type Damage,
   type MachineFault,
   type MetFault,
   type PowerLoss,
+  faultsOf,
   isRuledOut,
 } from '../../../schedule/machine-faults.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type {
   DriveCaps,
   FileOperation,
@@ -15,6 +19,7 @@ import type {
   NodeSync,
   StepFaults,
 } from '../../../trace/wire/wire.js';
+import { type Pause, findContestedFile } from './damage.js';
 import { Disk } from './disk.js';
 
 /** The timer at which a paused thread continues. */
@@ -73,7 +78,11 @@ function listCutPoints(
 }
 
 export class Machines {
-  readonly metByStep = new Map<number, MetFault[]>();
+  /** Set by the shrinker, once it has tried this run with milder faults in vain. */
+  areFaultsNeeded = false;
+  private readonly metByStep = new Map<number, MetFault[]>();
+  private readonly pauses = new Map<string, Pause>();
+  private latestPoints: readonly CutPoint[] = [];
   /** Includes those that lost nothing, because all was synced. */
   private powerFailureCount = 0;
   private readonly disks: ReadonlyMap<string, Disk>;
@@ -87,6 +96,11 @@ export class Machines {
 
   allows(fault: MachineFault): boolean {
     return !isRuledOut(fault, this.caps);
+  }
+
+  metIn(step: number): MetFault[] | undefined {
+    const met = this.metByStep.get(step);
+    return this.areFaultsNeeded ? met?.map((each) => ({ ...each, isNeeded: true })) : met;
   }
 
   /** Counts the faults so far, by their names in a report. A kill counts as a crash within a step. */
@@ -111,19 +125,25 @@ export class Machines {
     node: string,
     answer: NodeAnswer,
     step: number,
-    asked: StepFaults = {},
-    sender?: string,
-  ): { rest: NodeAnswer; faults: StepFaults; points: CutPoint[] } {
+    action: NodeAction,
+  ): { rest: NodeAnswer; faults: StepFaults; points: readonly CutPoint[] } {
+    const asked = faultsOf(action) ?? {};
     const { files = [], met = {}, ...rest } = answer as NodeOutAnswer;
     const { out = [] } = rest as Partial<NodeOutAnswer>;
     const kinds = (Object.keys(asked) as (keyof StepFaults)[]).filter((kind) => kind in met);
     for (const kind of kinds)
       this.note(step, kind, STEP_TEXTS[kind](node) + (met[kind] ? ` at ${met[kind]}` : ''));
     const operations = this.disks.get(node)!.takeStep(files) ? files : [];
+    if (action.do === 'fire' && action.timer === PAUSE_TIMER) this.endPause(node, operations);
+    this.pauses.get(node)?.meanwhile.push(...operations);
+    if (met.pause !== undefined)
+      this.pauses.set(node, { step, at: met.pause, before: operations, meanwhile: [] });
+    const isReply = action.do === 'deliver' && out.every(({ to }) => to === action.from);
+    this.latestPoints = listCutPoints(operations, isReply ? out : []);
     return {
       rest,
       faults: Object.fromEntries(kinds.map((kind) => [kind, asked[kind]])),
-      points: listCutPoints(operations, out.every(({ to }) => to === sender) ? out : []),
+      points: this.latestPoints,
     };
   }
 
@@ -138,15 +158,52 @@ export class Machines {
 
   /** Call it once the node has crashed. Returns true if the power failure has cost it anything. */
   crash(node: string, step: number, before?: number, loss?: PowerLoss): boolean {
-    const { kill, powerFailure, hasTestedSyncs } = this.disks.get(node)!.crash(before, loss);
+    const effects = this.disks.get(node)!.crash(before, loss);
+    const { kill, tornFile, powerFailure, hasLostWrite, hasTestedSyncs } = effects;
+    this.pauses.delete(node);
     if (hasTestedSyncs === true) this.powerFailureCount++;
-    if (kill !== undefined) this.note(step, 'kill', `${node} was killed ${kill}`);
-    if (powerFailure !== undefined)
-      this.note(step, 'powerFailure', `${node} lost data in a power failure: ${powerFailure}`);
+    if (kill !== undefined) {
+      const text = `${node} was killed ${kill}`;
+      if (tornFile !== undefined)
+        this.note(step, 'kill', `${text}, which left ${tornFile}`, 'tornFile');
+      else if (this.precedesWriteAfterReply(before!))
+        this.note(step, 'kill', `${text}, although it had replied`, 'earlyReply');
+      else this.note(step, 'kill', text);
+    }
+    if (powerFailure !== undefined) {
+      const text = `${node} lost data in a power failure: ${powerFailure}`;
+      this.note(step, 'powerFailure', text, hasLostWrite ? 'lostWrite' : undefined);
+    }
     return powerFailure !== undefined;
   }
 
-  private note(step: number, fault: MachineFault, text: string): void {
-    this.metByStep.set(step, [...(this.metByStep.get(step) ?? []), { fault, text }]);
+  /** A kill that only keeps a sync from happening loses nothing. */
+  private precedesWriteAfterReply(before: number): boolean {
+    const undone = this.latestPoints.slice(before - 1);
+    return (
+      undone[0]?.unsyncedReply !== undefined &&
+      undone.some(({ place }) => !place!.startsWith('sync'))
+    );
+  }
+
+  private endPause(node: string, resumed: readonly FileOperation[]): void {
+    const pause = this.pauses.get(node);
+    this.pauses.delete(node);
+    const path = pause && findContestedFile(pause, resumed);
+    if (path === undefined) return;
+    const withRace = (met: MetFault): MetFault =>
+      met.fault === 'pause'
+        ? {
+            ...met,
+            text: `${met.text}, and two of them wrote ${posix.basename(path)} at once`,
+            damage: 'race',
+          }
+        : met;
+    this.metByStep.set(pause!.step, this.metByStep.get(pause!.step)?.map(withRace) ?? []);
+  }
+
+  private note(step: number, fault: MachineFault, text: string, damage?: Damage): void {
+    const met = { fault, text, ...(damage && { damage }) };
+    this.metByStep.set(step, [...(this.metByStep.get(step) ?? []), met]);
   }
 }

@@ -1,52 +1,82 @@
-/** Says which faults of a machine a program's failure needs, or which ones its pass has met. */
+/** Says which faults of a machine may have caused a program's failure, or which ones its pass has met. */
 
 import { joinWithAnd } from '../../../base/join-with-and.js';
-import { type MachineFault, DECLARATIONS, isRuledOut } from '../../../schedule/machine-faults.js';
+import {
+  type Damage,
+  type MachineFault,
+  type MetFault,
+  DECLARATIONS,
+  isRuledOut,
+} from '../../../schedule/machine-faults.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { Terms } from '../../terms.js';
 import { isStore } from '../declarations/store.js';
+import { sharesBallot } from '../machine/damage.js';
 import { COUNTED_AS } from '../machine/machines.js';
 import type { ClusterCoverage } from '../progress/coverage.js';
+import { ASSERTION } from '../recording/node-failure.js';
 import type { ClusterFinding } from './finding.js';
 
 interface FaultText {
   readonly name: string;
-  readonly fix: string;
   /** The assumption that the fault's declaration stands for. */
   readonly unless?: string;
+  /** What the shrinker has tried in its place, and where damage could hide, such as in memory. */
+  readonly milder?: string;
 }
 
 const TEXTS: Readonly<Record<MachineFault, FaultText>> = {
   kill: {
     name: 'kills between file operations',
-    fix: 'This failure needs a kill between two operations on files. Write the new state to a temporary file, sync it, and rename it over the old one.',
+    milder:
+      'the node crashes before or after that step. Check whether it recovers from the files that the kill has left.',
   },
-  powerFailure: {
-    name: 'power failures',
-    fix: 'This failure needs a power failure. Before a node replies, sync the file that it wrote, and after a rename also its folder.',
-    unless: 'the power never fails',
-  },
+  powerFailure: { name: 'power failures', unless: 'the power never fails' },
   overlap: {
     name: 'overlapping requests',
-    fix: 'This failure needs two requests that overlap at one node. Let them take turns, or give each a slot and a ballot of its own.',
     unless: 'a node gets one request at a time',
+    milder: 'that request waits for the earlier one. Check which state the two share.',
   },
-  join: {
-    name: 'joined reads',
-    fix: 'This failure needs a read that returns several writes, as TCP may. Mark where each message ends, with a length or a newline, and keep the rest for the next message.',
-  },
-  split: {
-    name: 'split reads',
-    fix: 'This failure needs a read that returns only part of a long write, as TCP may. Keep reading until the message is complete.',
-  },
-  refusal: {
-    name: 'refused connections',
-    fix: 'This failure needs a refused connection, as when the peer has been killed. Treat it like a lost message, which is neither a promise nor a vote.',
-  },
+  join: { name: 'joined reads' },
+  split: { name: 'split reads' },
+  refusal: { name: 'refused connections' },
   pause: {
     name: 'paused threads',
-    fix: 'This failure needs a race between two threads. Hold one lock from reading the state until it is stored.',
+    milder:
+      'the paused thread runs before or after the others. Check whether it goes on with state that they have changed.',
   },
+};
+
+/** The other faults can do only one kind of damage, which shows in the run as a whole. */
+type Cause = Damage | 'overlap' | 'join' | 'split' | 'refusal';
+
+const CAUSES: Readonly<Record<Cause, readonly [what: string, fix: string]>> = {
+  tornFile: [
+    'a kill that leaves a file incomplete',
+    'Write the new state to a temporary file, sync it, and rename it over the old one. If the file is a log, let recovery drop an incomplete last record.',
+  ],
+  earlyReply: ['a kill between a reply and a write', 'Store the state before the node replies.'],
+  lostWrite: [
+    'a power failure that loses a write',
+    'Before a node replies, sync the file that it wrote, and after a rename also its folder.',
+  ],
+  overlap: [
+    'two requests that overlap at one node',
+    'Let them take turns, or give each a slot and a ballot of its own.',
+  ],
+  join: [
+    'a read that returns several writes, as TCP may',
+    'Mark where each message ends, with a length or a newline, and keep the rest for the next message.',
+  ],
+  split: [
+    'a read that returns only part of a long write, as TCP may',
+    'Keep reading until the message is complete.',
+  ],
+  refusal: [
+    'a refused connection, as when the peer has been killed',
+    'Treat it like a lost message, which is neither a promise nor a vote.',
+  ],
+  race: ['a race between two threads', 'Hold one lock from reading the state until it is stored.'],
 };
 
 const FAULTS = Object.keys(TEXTS) as readonly MachineFault[];
@@ -54,26 +84,48 @@ const FAULTS = Object.keys(TEXTS) as readonly MachineFault[];
 /** An unshrunk run may have dozens, of which the latest are nearest to the failure. */
 const MAX_SHOWN_PER_FAULT = 2;
 
-const listMet = ({ steps = [] }: ClusterFinding) =>
-  steps.flatMap(({ met = [] }, index) => met.map((each) => ({ ...each, step: index + 1 })));
+/** Returns undefined unless the finding shows that the fault has done damage. */
+function causeOf(
+  { fault, damage, isNeeded }: MetFault,
+  index: number,
+  { rule, actions, steps = [] }: ClusterFinding,
+): Cause | undefined {
+  if (fault === 'overlap') return sharesBallot(actions, steps, index) ? fault : undefined;
+  if (fault === 'refusal') return isNeeded && fault;
+  if (fault !== 'join' && fault !== 'split') return damage;
+  // Only the program knows its frames, so a cut one shows in what the program does with it.
+  return isNeeded || (rule === ASSERTION && index === steps.length - 1) ? fault : undefined;
+}
 
-export const describeNeededFaults = (finding: ClusterFinding): string[] =>
-  FAULTS.flatMap((kind) =>
-    listMet(finding)
-      .filter(({ fault }) => fault === kind)
-      .slice(-MAX_SHOWN_PER_FAULT),
-  )
-    .sort((a, b) => a.step - b.step)
+const listMet = (finding: ClusterFinding) =>
+  (finding.steps ?? []).flatMap(({ met = [] }, index) =>
+    met.map((each) => ({ ...each, step: index + 1, cause: causeOf(each, index, finding) })),
+  );
+
+/** Lists the faults that have done damage. The others are steps like any other. */
+export function describeNeededFaults(finding: ClusterFinding): string[] {
+  const harmful = listMet(finding).filter(({ cause }) => cause !== undefined);
+  return [...Map.groupBy(harmful, ({ cause }) => cause).values()]
+    .flatMap((alike) => alike.slice(-MAX_SHOWN_PER_FAULT))
+    .toSorted((a, b) => a.step - b.step)
     .map(({ text, step }) => `${text} (step ${step})`);
+}
 
 export function adviseOnFaults(finding: ClusterFinding, hello: HelloAnswer): string[] {
-  const met = new Set(listMet(finding).map(({ fault }) => fault));
-  return FAULTS.filter((fault) => met.has(fault)).map((fault) => {
-    const { fix, unless } = TEXTS[fault];
+  const met = listMet(finding);
+  const advice = met.flatMap(({ fault, cause, isNeeded }) => {
+    if (cause === undefined) return [];
+    const [what, fix] = CAUSES[cause];
+    const { unless } = TEXTS[fault];
+    const claim = isNeeded ? `This failure needs ${what}.` : `The cause may be ${what}.`;
     return unless === undefined
-      ? fix
-      : `${fix} If the program assumes that ${unless}, add ${new Terms(hello).ruleOut(DECLARATIONS[fault]!)} to the adapter's options.`;
+      ? `${claim} ${fix}`
+      : `${claim} ${fix} If the program assumes that ${unless}, add ${new Terms(hello).ruleOut(DECLARATIONS[fault]!)} to the adapter's options.`;
   });
+  const unexplained = met.findLast(({ fault, isNeeded }) => isNeeded && TEXTS[fault].milder);
+  if (advice.length > 0 || unexplained === undefined) return [...new Set(advice)];
+  const { step, fault } = unexplained;
+  return [`Step ${step} shows no damage, but the failure goes away if ${TEXTS[fault].milder}`];
 }
 
 /** A store's operations always overlap. */

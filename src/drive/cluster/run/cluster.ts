@@ -684,10 +684,9 @@ export class DrivenCluster {
     step: number,
   ): [rest: NodeAnswer, points: readonly CutPoint[] | undefined] {
     const action = this.performedActions[step]!;
-    const asked = faultsOf(action);
-    const sender = action.do === 'deliver' ? action.from : undefined;
-    const { rest, faults, points } = machines.takeStep(node, answer, step, asked, sender);
-    if (asked !== undefined) this.performedActions[step] = withFaults(action, { faults });
+    const { rest, faults, points } = machines.takeStep(node, answer, step, action);
+    if (faultsOf(action) !== undefined)
+      this.performedActions[step] = withFaults(action, { faults });
     return [rest, points.length > 0 ? points : undefined];
   }
 

@@ -66,7 +66,7 @@ export function stepsOf(cluster: DrivenCluster, actions: readonly NodeAction[]):
       eventsByStep[index],
       cluster.readingsByStep.get(index),
     );
-    const met = cluster.machines?.metByStep.get(index);
+    const met = cluster.machines?.metIn(index);
     return met === undefined ? step : { ...step, met };
   });
 

@@ -87,6 +87,17 @@ test.each(
   },
 );
 
+test.each([
+  [0, false],
+  [1, false],
+  [1000, true],
+])('after %i shrinking runs, a duplicate is called necessary: %s', async (shrinkRuns, isBlamed) => {
+  const nodes = sequenceNumberNodes(undefined, (count, lastCount) => count === lastCount);
+  const options = { schedules: 200, runs: 30, shrinkRuns };
+  const { verdict, next } = await driveClusterModule(nodes, 'subject', options);
+  expect([verdict, next.join().includes('arrives twice')]).toEqual(['unsafe', isBlamed]);
+});
+
 test('says that caps.matchedReplies does not apply to a cluster', async () => {
   const nodes = sequenceNumberNodes(undefined, () => false);
   const { assumptions } = await driveClusterModule(

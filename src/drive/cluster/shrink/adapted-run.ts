@@ -7,7 +7,7 @@
  */
 
 import { isSameJson } from '../../../base/objects.js';
-import type { Envelope, NodeAction } from '../../../schedule/schedule.js';
+import { type Envelope, type NodeAction, actingNode } from '../../../schedule/schedule.js';
 import type { DrivenCluster } from '../run/cluster.js';
 import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers/timers.js';
 import { isExtensionOf, kindOf } from './message-format.js';
@@ -21,6 +21,8 @@ export interface Step {
   readonly origin?: number;
   /** For a timer: how often it fired until the node sent a message. The default is once. */
   readonly ticks?: number;
+  /** If true, the step's first call to each peer goes unanswered until it times out. */
+  readonly timesOut?: boolean;
   /** Set on a performed step in which the node sent a message. */
   hasSent?: boolean;
   /** Set on a performed tick at which the node neither sent a message nor reported an event. */
@@ -120,34 +122,66 @@ export class AdaptedRun {
     cluster.inFlightMessages.forEach(onSend);
     cluster.listener = { onSend, onTimer: () => undefined };
     for (const [index, step] of this.plannedSteps.entries()) {
-      const { id, action } = step;
-      this.plannedId = id;
-      if (!('message' in action)) {
-        yield* this.attemptAtNode(cluster, step);
-        continue;
-      }
-      const messages = this.messagesOn(action);
-      const match =
-        this.matching === 'saved'
-          ? findSavedMessage(
-              action,
-              messages,
-              this.plannedSteps.slice(index + 1, index + MAX_RESERVING_STEPS),
-            )
-          : this.findMatch(action, step.origin, messages);
-      if (match === undefined) continue;
-      const isBurst = this.matching === 'burst' && action.do === 'deliver';
-      const burst = isBurst
-        ? messages.filter(({ plannedOrigin }) => plannedOrigin === match.plannedOrigin)
-        : [match];
-      for (const message of burst)
-        yield* this.attemptOn(
-          cluster,
-          message === match ? id : this.nextUnusedId++,
-          message === match ? action : { do: action.do },
-          message,
-        );
+      this.plannedId = step.id;
+      const actions = this.attemptPlanned(cluster, step, index);
+      yield* step.timesOut
+        ? this.withTimeouts(cluster, actingNode(step.action)!, actions)
+        : actions;
     }
+  }
+
+  /** Fires one new timer for each peer that is called, also if a timeout leads to the next call. */
+  private *withTimeouts(
+    cluster: DrivenCluster,
+    node: string,
+    actions: Generator<NodeAction>,
+  ): Generator<NodeAction> {
+    const firstSent = this.sentMessages.length;
+    const countPeers = (): number =>
+      new Set(this.sentMessages.slice(firstSent).flatMap(({ to }) => (to === node ? [] : to))).size;
+    const oldTimers = new Set(cluster.timersAt(node));
+    yield* actions;
+    for (let count = 0; count < countPeers(); count++) {
+      const timer = cluster.timersAt(node).find((each) => !oldTimers.has(each))?.timer;
+      if (timer === undefined) return;
+      yield* this.attempt(cluster, {
+        id: this.nextUnusedId++,
+        action: { do: 'fire', node, timer },
+      });
+    }
+  }
+
+  private *attemptPlanned(
+    cluster: DrivenCluster,
+    step: Step,
+    index: number,
+  ): Generator<NodeAction> {
+    const { id, action } = step;
+    if (!('message' in action)) {
+      yield* this.attemptAtNode(cluster, step);
+      return;
+    }
+    const messages = this.messagesOn(action);
+    const match =
+      this.matching === 'saved'
+        ? findSavedMessage(
+            action,
+            messages,
+            this.plannedSteps.slice(index + 1, index + MAX_RESERVING_STEPS),
+          )
+        : this.findMatch(action, step.origin, messages);
+    if (match === undefined) return;
+    const isBurst = this.matching === 'burst' && action.do === 'deliver';
+    const burst = isBurst
+      ? messages.filter(({ plannedOrigin }) => plannedOrigin === match.plannedOrigin)
+      : [match];
+    for (const message of burst)
+      yield* this.attemptOn(
+        cluster,
+        message === match ? id : this.nextUnusedId++,
+        message === match ? action : { do: action.do },
+        message,
+      );
   }
 
   private messagesOn(envelope: Envelope): SentMessage[] {

@@ -7,6 +7,7 @@ import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options/options.js';
 import { targetFor } from '../triage/failures.js';
+import { AdaptedRun } from './adapted-run.js';
 import { UserShrinkBudget } from './budget.js';
 import { shrinkSchedule } from './shrink.js';
 
@@ -50,6 +51,26 @@ test('idle firings are removed although each timer has a new id', async () => {
     'propose',
     'fire',
   ]);
+});
+
+test('a lost call times out for each peer in turn, and no later timer fires', async () => {
+  const harness = await createThreeNodeHarness({
+    disks: 'names',
+    createNode: () => {
+      const peers = ['n2', 'n3'];
+      const callNext = () => {
+        const to = peers.shift();
+        return to === undefined
+          ? { timers: [{ id: 'retry' }] }
+          : { out: [{ to, message: 'call' }], timers: [{ id: to }] };
+      };
+      return { deliver: () => undefined, propose: callNext, fire: callNext };
+    },
+  });
+  const action: NodeAction = { do: 'propose', node: 'n1', value: 'x' };
+  const adapted = new AdaptedRun([{ id: 0, action, timesOut: true }], 'substitute');
+  const { actions } = await harness.run((cluster) => adapted.actionsFor(cluster), 'consensus');
+  expect(actions).toMatchObject([action, { timer: 'n2' }, { timer: 'n3' }]);
 });
 
 const TICKS_PER_ROUND = 20;

@@ -4,13 +4,14 @@
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, and similarity.ts
  * compares messages. cuts.ts chooses the actions to remove from a plan (plan.ts), and
- * smaller-cluster.ts the nodes. forecast.ts tells which trials are not worth a run.
+ * smaller-cluster.ts the nodes. forecast.ts tells which trials are not worth a run, and
+ * milder-faults.ts what may replace a fault of a machine.
  */
 
 import type { Finding } from '../../../check/rules/finding.js';
 import { kindOfAction } from '../../../schedule/actions.js';
 import { causalPast } from '../../../schedule/causal-past.js';
-import { listFaults, withoutFault } from '../../../schedule/machine-faults.js';
+import { listFaults } from '../../../schedule/machine-faults.js';
 import {
   type NodeAction,
   type RunSetup,
@@ -25,6 +26,7 @@ import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
 import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
 import { CutChooser, lastDeadEnds, listRepeats, listWholes } from './cuts.js';
 import { Forecast, keyOfPlan } from './forecast.js';
+import { faultsAt, listMilderPlans } from './milder-faults.js';
 import { mergeTicks, withCrashesAfterSteps } from './plan.js';
 import { listMerges, listRemovals, renameNodes } from './smaller-cluster.js';
 
@@ -100,9 +102,12 @@ const isCrashOrRestart = ({ action }: Step): boolean =>
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
   steps.filter((step) => step.action.do === 'quiet' || !isRemoved(step));
 
+/** A program's fault is worth replacing by several ordinary steps, such as a timeout for each peer. */
+const FAULT_COST = 10;
+
 /** On a FIFO link a loss may replace a delivery, and a plain crash may replace any other. */
 function costOfAction(action: NodeAction): number {
-  const faultCost = 0.25 * listFaults(action).length;
+  const faultCost = FAULT_COST * listFaults(action).length;
   if (cutOf(action) !== undefined) return 2.5 + faultCost;
   if (keepsWrites(action)) return 1.25;
   return action.do === 'drop' ? 0.5 : 1 + faultCost;
@@ -187,7 +192,10 @@ class Shrinker {
       await this.resetSettings();
       if (this.cost === costBefore) await this.removeChunks(MAX_PATIENCE, SHORT_SCHEDULE_STEPS);
     }
-    if (this.runCount > 0) await this.removeKindsOfFault();
+    if (this.runCount === 0) return;
+    await this.removeKindsOfFault();
+    const { machines } = this.run.cluster;
+    if (machines !== undefined) machines.areFaultsNeeded = this.result.stoppedBy === undefined;
   }
 
   private get setup(): RunSetup {
@@ -329,33 +337,23 @@ class Shrinker {
       );
   }
 
-  /** A program's report says which faults its failure needs, so these trials are free. */
+  /** A program's report may blame the faults that remain, so these trials are free. */
   private async removeKindsOfFault(): Promise<void> {
     if (this.run.cluster.machines === undefined) return;
-    const kinds = new Set(this.steps.flatMap(({ action }) => listFaults(action)));
-    for (const kind of kinds)
-      await this.runSteps(
-        this.steps.map((step) => ({ ...step, action: withoutFault(step.action, kind) })),
-        'substitute',
-      );
+    for (const fault of new Set(this.steps.flatMap(faultsAt)))
+      for (const plan of listMilderPlans(this.steps, fault))
+        if (await this.runSteps(plan, 'substitute')) break;
     for (const isOfKind of [isDuplicate, isCrashOrRestart])
       if (this.steps.some(isOfKind))
         await this.runSteps(without(this.steps, isOfKind), 'substitute');
-    if (this.steps.some(({ action }) => cutOf(action) !== undefined))
-      await this.runSteps(
-        withCrashesAfterSteps(this.steps, () => true),
-        'substitute',
-      );
   }
 
   private async removeSingleFaults(): Promise<void> {
-    for (const { id, action } of this.steps)
-      for (const kind of listFaults(action)) {
-        const steps = this.steps.map((step) =>
-          step.id === id ? { ...step, action: withoutFault(step.action, kind) } : step,
-        );
-        if (this.claimTrial()) await this.runSteps(steps, 'substitute');
-      }
+    if (this.run.cluster.machines === undefined) return;
+    for (const step of this.steps)
+      for (const fault of faultsAt(step))
+        for (const plan of listMilderPlans(this.steps, fault, step.id))
+          if (this.claimTrial() && (await this.runSteps(plan, 'substitute'))) break;
   }
 
   /** A crash keeps unsynced writes only if the failure needs them. */

@@ -20,7 +20,8 @@ export type Bug =
   | 'in-place'
   | 'no-lock'
   | 'failed-send'
-  | 'early-reply';
+  | 'early-reply'
+  | 'no-adoption';
 
 interface Stored {
   promised: number;
@@ -173,7 +174,7 @@ class Program {
       return;
     }
     const [latest] = [...replies.values()].sort((a, b) => b.voted! - a.voted!);
-    const adopts = latest!.voted! > 0;
+    const adopts = latest!.voted! > 0 && !this.bugs.includes('no-adoption');
     this.broadcast({ type: 'accept', ballot, value: adopts ? latest!.value : this.attempt.value });
   }
 }

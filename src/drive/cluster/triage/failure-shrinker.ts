@@ -280,6 +280,8 @@ export class FailureShrinker {
     const { actions } = withLivenessSteps(shrunk.run, quietSteps);
     if (actions.length < run.actions.length) {
       const confirmed = await harness.run(actions, 'consensus', true, shrunk.run.cluster.setup);
+      const { machines } = confirmed.cluster;
+      if (machines) machines.areFaultsNeeded = shrunk.run.cluster.machines!.areFaultsNeeded;
       if (classifyFailure(confirmed) === 'stuck') return { ...shrunk, run: confirmed };
     }
     return { ...failure, shrinking: shrunk.shrinking };
@@ -296,7 +298,7 @@ export class FailureShrinker {
     return { ...failure, rerunDifference, needsDuplicate };
   }
 
-  /** A duplicate may remain only because shrinking has stopped early, or because the harm needs it. */
+  /** A duplicate may remain only because the harm needs it. A long run needs many steps by accident. */
   private async needsDuplicate(failure: Failure): Promise<boolean> {
     const { harness } = this;
     const { run, shrinking } = failure;
@@ -304,11 +306,9 @@ export class FailureShrinker {
     const actions = run.actions.filter(
       (action) => action.do !== 'duplicate' || segmentOf(action) !== undefined,
     );
-    const canRun =
-      harness.options.shrinkRuns > 0 &&
-      shrinking?.stoppedBy !== 'error' &&
-      !harness.options.isLate();
-    if (!canRun || actions.length === run.actions.length) return false;
+    const isShrunk = (shrinking?.runs ?? 0) > 0 && shrinking?.stoppedBy === undefined;
+    if (!isShrunk || harness.options.isLate() || actions.length === run.actions.length)
+      return false;
     const target = targetFor(failure);
     try {
       return !target.hasSameFailure(
