@@ -3,9 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import type { NodeModule } from '../../drive/adapter/module/node.js';
-import { withFindingsOf } from '../../drive/cluster/report/combine.js';
-import { composeClusterReport } from '../../drive/cluster/report/report.js';
-import type { ClusterSuiteResults } from '../../drive/cluster/report/suite-results.js';
+import type { RunStatistics } from '../../drive/cluster/progress/statistics.js';
+import type { SuiteFacts, SuiteWork } from '../../drive/cluster/report/facts.js';
+import {
+  factsOfFailures,
+  reportOnSuite,
+  reportOnTwoSuites,
+} from '../../drive/cluster/testing/reports.js';
 import { FailureTriage } from '../../drive/cluster/triage/triage.js';
 import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
 import { githubFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';
@@ -22,16 +26,16 @@ const LIAR: NodeModule = {
 };
 
 interface Facts {
-  readonly statistics?: Partial<ClusterSuiteResults['harness']['statistics']>;
+  readonly statistics?: Partial<RunStatistics>;
   readonly reached?: Partial<ClusterCoverage>;
-  readonly results?: Partial<ClusterSuiteResults>;
+  readonly results?: Partial<SuiteWork>;
   readonly knownFailures?: string[];
 }
 
 const COVERAGE = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
 
-/** Reports a search that violates validity, and that is complete except for these facts. */
-async function reportWith(facts: Facts, nodes = LIAR): Promise<ClusterReport> {
+/** Makes a search that violates validity, and that is complete except for these facts. */
+async function suiteWith(facts: Facts, nodes = LIAR): Promise<SuiteFacts> {
   const { knownFailures = ['validity'] } = facts;
   const harness = await createThreeNodeHarness(nodes, { shrinkRuns: 0, knownFailures });
   const triage = new FailureTriage(harness, () => undefined);
@@ -40,8 +44,10 @@ async function reportWith(facts: Facts, nodes = LIAR): Promise<ClusterReport> {
   const reached = { ...harness.reached, evidenceRuns: 1, ...facts.reached };
   Object.defineProperty(harness, 'reached', { value: reached });
   Object.assign(harness.statistics, { hasDecided: true }, facts.statistics);
-  return composeClusterReport({ harness, coverage: COVERAGE, failures, ...facts.results });
+  return factsOfFailures(harness, failures, facts.results);
 }
+
+const reportWith = (facts: Facts, nodes = LIAR) => suiteWith(facts, nodes).then(reportOnSuite);
 
 const subjectOf = (report: ClusterReport) =>
   applyKnownFailures(clusterOutput(report).subject, new Map([['validity', 'issue 7']]));
@@ -58,7 +64,7 @@ test('a stall that a failed assertion left unconfirmed is not put down to time',
   const throwing: NodeModule = {
     createNode: () => ({ propose: () => assert.fail('broken'), deliver: () => undefined }),
   };
-  const suspectedStalls = { runs: 1 } as ClusterSuiteResults['suspectedStalls'];
+  const suspectedStalls = { runs: 1 } as SuiteWork['suspectedStalls'];
   const text = textOf(await reportWith({ results: { suspectedStalls } }, throwing));
   expect(text).toContain('broken');
   expect(text).not.toContain('--max-seconds');
@@ -87,7 +93,7 @@ describe('a known unsafe failure of a cluster', () => {
       ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /run 4.*--threads 1/],
       [
         'an unconfirmed stall',
-        { results: { suspectedStalls: { runs: 1 } as ClusterSuiteResults['suspectedStalls'] } },
+        { results: { suspectedStalls: { runs: 1 } as SuiteWork['suspectedStalls'] } },
         /busy cluster is stuck.*--max-seconds/,
       ],
       [
@@ -127,14 +133,14 @@ describe('a known unsafe failure of a cluster', () => {
       ['no need for evidence of its own', { reached: { evidenceRuns: 0 } }, 0],
     ]),
   )('in a second suite keeps %s', async (_, facts: Facts, code) => {
-    const extra = await reportWith(facts);
-    expect(exitCodeFor(withFindingsOf(extra, await reportWith({}), true))).toBe(code);
+    const extra = await suiteWith(facts);
+    expect(exitCodeFor(reportOnTwoSuites(await suiteWith({}), extra))).toBe(code);
   });
 
   test('in a second suite keeps the gap of the first, with its remedy', async () => {
-    const first = await reportWith({ ...LOST, results: { failures: [] } });
-    const report = withFindingsOf(await reportWith({}), first, false);
-    expect([first.verdict, report.verdict, exitCodeFor(report)]).toEqual([
+    const first = { ...(await suiteWith(LOST)), failures: [] };
+    const report = reportOnTwoSuites(first, await suiteWith({}));
+    expect([reportOnSuite(first).verdict, report.verdict, exitCodeFor(report)]).toEqual([
       'inconclusive',
       'unsafe',
       2,

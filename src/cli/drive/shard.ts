@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import { type Shard, parseShard } from '../../base/shard.js';
 import { UsageError } from '../../base/usage-error.js';
-import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
+import type { DriveClusterOptions } from '../../drive/drive.js';
 import { isFile } from '../../inputs/paths.js';
 import { VERSION } from '../terminal/version.js';
 
@@ -27,13 +27,12 @@ export function checkShardUsage(
 }
 
 /**
- * Adds the version of paxcheck and a hash of the adapter's command to a shard's report. An argument
- * that names a file counts by its contents, because machines may keep the file at different paths.
+ * Returns the version of paxcheck and a hash of the adapter's command. An argument that names a
+ * file counts by its contents, because machines may keep the file at different paths.
  */
-export function withShardOrigin(report: ClusterReport, command: readonly string[]): ClusterReport {
-  if (report.shard === undefined) return report;
+export function shardOriginOf(command: readonly string[]): { checker: string; subject: string } {
   const hash = createHash('sha256');
   for (const argument of command)
     hash.update(isFile(argument) ? readFileSync(argument) : argument).update('\0');
-  return { ...report, shard: { ...report.shard, checker: VERSION, subject: hash.digest('hex') } };
+  return { checker: VERSION, subject: hash.digest('hex') };
 }

@@ -1,6 +1,12 @@
 /** Reports the findings of a test that ends early, so that nobody takes them for a pass. */
 
-import { type AnyReport, decideVerdict, impactsBehind, runAllCleanups } from '../../drive/drive.js';
+import {
+  type AnyReport,
+  decideVerdict,
+  impactsBehind,
+  runAllCleanups,
+  runCleanupsExceptBuilds,
+} from '../../drive/drive.js';
 import { handleInterrupts } from '../terminal/interrupt.js';
 import { type DriveOutput, type DriveOutputOptions, printDriveOutput } from './formats.js';
 
@@ -12,8 +18,12 @@ export const keepingFindings =
   (outputOptions: DriveOutputOptions): KeepFindings =>
   (outputAfter) =>
     handleInterrupts({
-      cleanUp: runAllCleanups,
-      report: (signal) => printDriveOutput(outputAfter(signal), outputOptions),
+      cleanUp: runCleanupsExceptBuilds,
+      report(signal) {
+        const output = outputAfter(signal);
+        runAllCleanups();
+        printDriveOutput(output, outputOptions);
+      },
     });
 
 export function asUnfinished<Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(

@@ -5,14 +5,21 @@
 
 import { ENDING_SIGNALS } from '../../base/signals.js';
 
-const pendingCleanups = new Set<() => void>();
+/** Each with whether it removes a built program. */
+const pendingCleanups = new Map<() => void, boolean>();
 
-export function runAllCleanups(): void {
-  for (const cleanup of [...pendingCleanups].reverse()) {
+function runCleanups(keepsBuilds: boolean): void {
+  for (const [cleanup, isBuild] of [...pendingCleanups].reverse()) {
+    if (isBuild && keepsBuilds) continue;
     pendingCleanups.delete(cleanup);
     cleanup();
   }
 }
+
+export const runAllCleanups = (): void => runCleanups(false);
+
+/** Lets an interrupted test start its program once more, for the report. */
+export const runCleanupsExceptBuilds = (): void => runCleanups(true);
 
 function onSignal(signal: NodeJS.Signals): void {
   runAllCleanups();
@@ -34,9 +41,9 @@ function removeExitHandlers(): void {
  * Registers `cleanup` to run at process exit. It must be synchronous and must not throw. Returns a
  * function that runs it early; it runs at most once.
  */
-export function cleanUpAtExit(cleanup: () => void): () => void {
+export function cleanUpAtExit(cleanup: () => void, { isBuild = false } = {}): () => void {
   if (pendingCleanups.size === 0) installExitHandlers();
-  pendingCleanups.add(cleanup);
+  pendingCleanups.set(cleanup, isBuild);
   return () => {
     if (!pendingCleanups.delete(cleanup)) return;
     if (pendingCleanups.size === 0) removeExitHandlers();

@@ -16,6 +16,7 @@ import { driveProfileOf } from '../adapter/profiles.js';
 import { ReusedAdapters } from '../adapter/reused-adapters.js';
 import { type Disks, createTemporaryDisks } from '../adapter/temp-folder.js';
 import { Terms, withExportedRoles } from '../terms.js';
+import { conclude, findingsOf, withFindingsSoFar, withRecordings } from './conclusion.js';
 import { findCommandProblem } from './declarations/commands.js';
 import { findClockProblem } from './declarations/drifting-clocks.js';
 import { findHostProblem } from './declarations/host-version.js';
@@ -25,28 +26,36 @@ import type { ClusterOptions } from './options/options.js';
 import { programDefaultsFor } from './options/program-defaults.js';
 import { ShrinkTime } from './options/shrink-time.js';
 import { validateQuorums } from './recording/trace-recorder.js';
-import { type ConnectPrinting, withFinalReplays } from './replay/final-replay.js';
+import { recordInChildProcess } from './replay/child-replay.js';
+import { type ConnectPrinting, connectPrintingTo, recordFindings } from './replay/final-replay.js';
 import { replaySchedule } from './replay/replay.js';
-import { NodeFailure } from './report/node-failure.js';
-import type { ClusterReport } from './report/report.js';
-import { asShardReport } from './report/shard-report.js';
+import type { FactsListener, TestFacts } from './report/facts.js';
+import { type ClusterReport, composeClusterReport } from './report/report.js';
+import { selectSuites } from './report/selection.js';
+import { type ShardLabel, labelShard } from './report/shard.js';
 import { type NodeHosts, delegateTo, openHosts, withOutcomesOnly } from './run/hosts.js';
 import { ClusterSizes } from './search/cluster-sizes.js';
 import { Forecast } from './search/forecast.js';
-import { type FindingsListener, changingReports } from './search/search.js';
 import { StepProgress } from './step-progress.js';
-import type { ModuleFile, WorkerSubject } from './threads/task.js';
+import type { CommandSubject, ModuleFile, WorkerSubject } from './threads/task.js';
 
 export interface DriveClusterOptions
   extends
     Partial<Omit<ClusterOptions, 'shrinkTime'>>,
-    FindingsListener,
     Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
   /**
    * Receives every command and answer as a line of NDJSON, tagged with the node whose process it
    * belongs to. The same implementation and options give the same transcript.
    */
   readonly transcript?: (line: string) => void;
+  /**
+   * Receives a report of all findings so far: at the start, and whenever one is found or has been
+   * shrunk. If a signal ends the test, `atInterrupt` gives its last report, which may take seconds.
+   */
+  readonly onFindings?: (
+    report: ClusterReport,
+    atInterrupt: (signal: string) => ClusterReport,
+  ) => void;
   /** Receives short descriptions of the current activity. */
   readonly progress?: (text: string) => void;
   /** The time limit in seconds. A test that it ends cannot pass. By default there is none. */
@@ -62,6 +71,7 @@ export interface DriveClusterOptions
   readonly run?: number | undefined;
   /** This job's share of the simulated runs. Only the first shard searches systematically. */
   readonly shard?: Shard | undefined;
+  readonly shardOrigin?: Pick<ShardLabel, 'checker' | 'subject'>;
   /**
    * The number of threads for simulated runs. By default a module file or a program uses all cores if
    * there is enough work. Another command uses one, because its copies could share a port or a database.
@@ -91,17 +101,17 @@ export async function driveClusterCommand(
       answering: 'node',
       record: createRecorder(options, disks, node),
     });
+  const subject = { command, limits: adapterLimits };
   const reused = options.program && new ReusedAdapters(startAdapter);
   const defaults = options.program
     ? programDefaultsFor(options)
     : { threads: options.threads ?? 1 };
   return replayOrSearch(
     reused?.connect ?? startAdapter,
-    (printed) =>
-      new AdapterProcess(command, { ...adapterLimits, answering: 'node', onStderr: printed.push }),
+    connectPrintingTo(subject),
     disks,
     { ...options, ...defaults },
-    { command, limits: adapterLimits },
+    subject,
   ).finally(() => reused?.close());
 }
 
@@ -142,8 +152,19 @@ async function replayOrSearch(
 ): Promise<ClusterReport> {
   const { replay, shard } = options;
   const outcomesOnly = options.outcomesOnly === true || replay?.outcomesOnly === true;
-  const withShard = (report: ClusterReport): ClusterReport =>
-    shard === undefined ? report : asShardReport(report, shard, options);
+  const label = shard && {
+    ...labelShard(shard, { ...options, outcomesOnly }),
+    ...options.shardOrigin,
+  };
+  const labelled = (facts: TestFacts): TestFacts => ({ ...facts, shard: label });
+  const { onFindings } = options;
+  const program = options.program && subject && 'command' in subject ? subject : undefined;
+  const onTestFacts: FactsListener<TestFacts> | undefined =
+    onFindings &&
+    ((facts, refresh) =>
+      onFindings(composeClusterReport(labelled(facts)), (interruptedBy) =>
+        reportAtInterrupt({ ...labelled(refresh()), interruptedBy }, program),
+      ));
   const shrinkTime = new ShrinkTime(options.shrinkSeconds);
   const forecast = new Forecast(options);
   const searchOptions = {
@@ -152,7 +173,7 @@ async function replayOrSearch(
     isModule: module !== undefined,
     shrinkTime,
     forecast,
-    onFindings: changingReports(options, withShard),
+    onTestFacts,
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };
@@ -164,38 +185,48 @@ async function replayOrSearch(
     ...delegateTo(progress.watch(hosts)),
     hello: withExportedRoles(hosts.hello, module),
   });
-  const test = (): Promise<ClusterReport> =>
-    replay === undefined
-      ? new ClusterSizes(
-          (size, action) =>
-            withNodes(connect, size, outcomesOnly, (hosts) => action(prepare(hosts))),
-          disks,
-          searchOptions,
-          progress.show,
-        ).search()
-      : withNodes(connect, replay.nodes, outcomesOnly, (hosts) => {
-          requireSavedNames(hosts.hello, replay);
-          progress.show('replaying the schedule');
-          // A replay that is cut off would pass.
-          return replaySchedule(prepare(hosts), disks, replay, {
-            ...options,
-            isLate: () => false,
-          });
-        });
-  const keep = (found: ClusterReport): void => searchOptions.onFindings?.(found, () => found);
-  const report = await withDisks(disks, async () => {
-    try {
-      const found = await test();
-      keep(found);
-      return await withFinalReplays(found, connectPrinting, disks);
-    } catch (error) {
-      if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
-      keep(error.report);
-      const recorded = await withFinalReplays(error.report, connectPrinting, disks);
-      throw new NodeFailure(error, error.schedule, error.shrinking, withShard(recorded));
-    }
+  async function search(): Promise<TestFacts> {
+    const sizes = new ClusterSizes(
+      (size, action) => withNodes(connect, size, outcomesOnly, (hosts) => action(prepare(hosts))),
+      disks,
+      searchOptions,
+      progress.show,
+    );
+    await sizes.search().catch((error: unknown) => {
+      throw withFindingsSoFar(error, labelled(sizes.facts));
+    });
+    return sizes.facts;
+  }
+  async function replayOn(hosts: NodeHosts, schedule: Schedule): Promise<TestFacts> {
+    requireSavedNames(hosts.hello, schedule);
+    progress.show('replaying the schedule');
+    const suite = await replaySchedule(prepare(hosts), disks, schedule, {
+      ...options,
+      // A replay that is cut off would pass.
+      isLate: () => false,
+      onFacts(current) {
+        const facts = { options, suites: [], current };
+        onTestFacts?.(facts, () => facts);
+      },
+    });
+    return { options, suites: [suite], endedBy: suite.ending && suite };
+  }
+  return withDisks(disks, async () => {
+    const facts = await (replay === undefined
+      ? search()
+      : withNodes(connect, replay.nodes, outcomesOnly, (hosts) => replayOn(hosts, replay)));
+    // An adapter that has failed without a finding would probably fail again.
+    if (selectSuites(facts).isPartial) return conclude(labelled(facts));
+    onTestFacts?.(facts, () => facts);
+    const recorded = await recordFindings(findingsOf(facts), connectPrinting, disks);
+    return conclude(labelled(withRecordings(facts, recorded)));
   });
-  return withShard(report);
+}
+
+/** Without its final replay, the report on a program would have no lines and no decoded messages. */
+function reportAtInterrupt(facts: TestFacts, program: CommandSubject | undefined): ClusterReport {
+  const recorded = program ? recordInChildProcess(findingsOf(facts), program) : [];
+  return composeClusterReport(withRecordings(facts, recorded));
 }
 
 function findBallotProblem(hello: HelloAnswer): [declared: string, advice: string] | undefined {

@@ -14,6 +14,7 @@ import { runClusterSuite } from './search/search.js';
 import { AdaptedRun } from './shrink/adapted-run.js';
 import { UserShrinkBudget } from './shrink/budget.js';
 import { shrinkSchedule } from './shrink/shrink.js';
+import { reportOnSuite } from './testing/reports.js';
 import { type Bug, hostStateFileProgram } from './testing/state-file-program.js';
 import { targetFor } from './triage/failures.js';
 
@@ -22,13 +23,17 @@ const program = { buildWarnings: [] };
 function search(bugs: Bug[], runs: number, caps: DriveCaps = {}, shrinkRuns = 1000) {
   const disks = createTemporaryDisks();
   const options = { program, nodes: 3, runs, schedules: 0, shrinkRuns };
-  return withDisks(disks, () => runClusterSuite(hostStateFileProgram(bugs, caps), disks, options));
+  return withDisks(disks, () =>
+    runClusterSuite(hostStateFileProgram(bugs, caps), disks, options).then(reportOnSuite),
+  );
 }
 
 function replay(bugs: Bug[], schedule: Schedule, caps: DriveCaps = {}) {
   const disks = createTemporaryDisks();
   const hosts = hostStateFileProgram(bugs, caps);
-  return withDisks(disks, () => replaySchedule(hosts, disks, schedule, { program }));
+  return withDisks(disks, () =>
+    replaySchedule(hosts, disks, schedule, { program }).then(reportOnSuite),
+  );
 }
 
 const textOf = (report: ClusterReport) =>

@@ -8,7 +8,7 @@ import { DriverError } from '../../adapter/error.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { LocalNodeInit, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../drive.js';
-import type { NodeFailure } from '../report/node-failure.js';
+import type { NodeFailure } from '../node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';

@@ -13,7 +13,7 @@ import {
   idsOf,
 } from '../../../schedule/schedule.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
-import type { ClientDeed, TraceHeader } from '../../../trace/wire/wire.js';
+import type { ClientDeed } from '../../../trace/wire/wire.js';
 import { DriverError, isRepeatable } from '../../adapter/error.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { Layout } from '../declarations/layout.js';
@@ -57,57 +57,8 @@ import { hasEarlyFaults } from '../run/calm-start.js';
 import { DrivenCluster } from '../run/cluster.js';
 import type { NodeHosts } from '../run/hosts.js';
 import { scheduleOfRun } from '../run/steps.js';
-import { type TimerRoles, UNWATCHED } from '../timers/timer-roles.js';
-
-/** What probes/probes.ts has learned of the nodes. */
-export interface NodeTraits {
-  /** If true, a liveness phase also waits for every replica. */
-  readonly catchesUp: boolean;
-  /** The members that learned nothing in a run without faults, and so need not catch up. */
-  readonly witnesses?: readonly string[];
-  /** For the header of each trace, if values contain the clients' commands and `hello` does not say. */
-  readonly verbatim?: TraceHeader['verbatim'];
-  /** Set if nothing compares the decided values with the clients' commands. */
-  readonly hidesValues?: true;
-  /** Set once a run has been judged without one of these traits, which its settings change. */
-  readonly variesWithSettings?: true;
-  /** Set if the nodes report no ballot or vote, so that a bug shows only in a disagreement. */
-  readonly reportsOnlyOutcomes?: true;
-  /** With the capability `mayStoreNothing`, the files that the nodes write. */
-  readonly writtenFiles?: readonly string[];
-  /** Set if a program's nodes talk to each other before any request. */
-  readonly joining?: Joining;
-  readonly elections?: ElectionStyle;
-  readonly timers: TimerRoles;
-  readonly pace?: Pace;
-}
-
-export interface Joining {
-  /** Nodes may join one after another, so a larger cluster gets a longer calm start. */
-  readonly calmMsPerNode: number;
-  /** The error of which a node dies if it cannot join. Runs with early faults then excuse errors. */
-  readonly fatalError?: string;
-}
-
-export interface Pace {
-  /** A request takes this many times the usual steps. */
-  readonly slowness: number;
-  /** True if requests are decided without a broadcast. A node then waits for each reply, or for its call to time out. */
-  readonly callsOneByOne: boolean;
-  /** Set if a node asks its peers twice to decide each of its requests, as it does without a stable leader. */
-  readonly broadcastsTwice?: true;
-  /** Set if a node that has a majority's replies goes on only after a timeout, as when it waits for all. */
-  readonly needsTimeouts?: true;
-  /** Set if only some nodes can win the first election, as when a view's number names its primary. */
-  readonly leadsInTurn?: true;
-}
-
-export interface ElectionStyle {
-  /** An election is won after this many waves that cause a broadcast. Pre-vote makes it two. */
-  readonly broadcastsToWin: number;
-  /** True if a new leader stays silent until it has a request. */
-  readonly needsRequest: boolean;
-}
+import type { NodeTraits } from '../run/traits.js';
+import { UNWATCHED } from '../timers/timer-roles.js';
 
 /** A saved schedule needs no more than its `RunSetup`, because a replay probes no traits. */
 export interface SearchSetup extends RunSetup {
@@ -243,26 +194,27 @@ export class ClusterHarness {
     // A search that fails at once has seen the other nodes vote only in its probes.
     if (this.latestCluster !== null) addRoles(this.statistics, this.latestCluster);
     this.statistics.runCount++;
-    const cluster = new DrivenCluster(
+    const cluster: DrivenCluster = new DrivenCluster(
       this.hosts,
       nodes,
       this.disks.next(nodes),
       setup,
       createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
-      this.sortsOutput,
+      {
+        sortsOutput: this.sortsOutput,
+        canCrash: this.canCrash,
+        followsSavedRun: this.modes.followsSavedRun === true,
+        onUncaught: (uncaught) => {
+          if (hasEarlyFaults(cluster) && joining?.fatalError !== undefined) return;
+          const { endsAtUncaught: wanted } = setup;
+          if (wanted === true || wanted === signatureOfUncaught(uncaught.message))
+            throw uncaughtError(uncaught);
+          addUncaught(this.statistics, { ...uncaught, actions: cluster.performedActions, setup });
+        },
+      },
     );
     this.latestCluster = cluster;
     await cluster.start();
-    cluster.canCrash = this.canCrash;
-    cluster.followsSavedRun = this.modes.followsSavedRun === true;
-    if (this.hosts.caps.sockets === true) cluster.tcpView = 'writes';
-    cluster.onUncaught = (uncaught) => {
-      if (hasEarlyFaults(cluster) && joining?.fatalError !== undefined) return;
-      const { endsAtUncaught: wanted } = setup;
-      if (wanted === true || wanted === signatureOfUncaught(uncaught.message))
-        throw uncaughtError(uncaught);
-      addUncaught(this.statistics, { ...uncaught, actions: cluster.performedActions, setup });
-    };
     return cluster;
   }
 

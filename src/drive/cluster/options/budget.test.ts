@@ -6,6 +6,7 @@ import { describeClusterReport } from '../report/report-text.js';
 import { openHosts } from '../run/hosts.js';
 import { Forecast } from '../search/forecast.js';
 import { type SearchOptions, runClusterSuite } from '../search/search.js';
+import { reportOnSuite } from '../testing/reports.js';
 import { startTimeLimit, stepLimitOf } from './budget.js';
 
 interface Behaviour {
@@ -65,7 +66,7 @@ async function search(
       forecast: new Forecast(options, () => nowMs),
     },
     progress,
-  );
+  ).then(reportOnSuite);
   return { ...report, runs: report.reached.simulatedRuns, seconds: nowMs / 1000 };
 }
 

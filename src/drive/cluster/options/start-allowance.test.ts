@@ -15,10 +15,10 @@ import {
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
-import type { NodeTraits } from '../harness/harness.js';
 import { learnTraits } from '../probes/probes.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
+import type { NodeTraits } from '../run/traits.js';
 import { ROUND } from './budget.js';
 import { PROBE_TOPICS, StartAllowance } from './start-allowance.js';
 

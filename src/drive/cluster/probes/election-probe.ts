@@ -3,8 +3,9 @@
 import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { firstMembersOf } from '../declarations/commands.js';
-import type { ClusterHarness, NodeTraits, Pace } from '../harness/harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import type { ProbeTopic } from '../options/start-allowance.js';
+import type { NodeTraits, Pace } from '../run/traits.js';
 import { Network } from '../simulation/network.js';
 import { NodeTime } from '../simulation/node-time.js';
 import { Elections } from '../simulation/policies/elections.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../drive.js';
-import { NodeFailure } from '../report/node-failure.js';
+import { NodeFailure } from '../node-failure.js';
 import type { ClusterReport } from '../report/report.js';
 
 /** Decides each request in slot 1, and then sends itself a message, at the third of which it throws. */

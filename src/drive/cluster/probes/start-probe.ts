@@ -2,9 +2,10 @@
 
 import { segmentOf } from '../../../schedule/segment.js';
 import { DriverError } from '../../adapter/error.js';
-import type { ClusterHarness, Joining } from '../harness/harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import { runWithoutRequests } from '../run/calm-start.js';
 import type { DrivenCluster, InFlightMessage } from '../run/cluster.js';
+import type { Joining } from '../run/traits.js';
 import { shapeIn } from '../simulation/message-shape.js';
 
 const WATCHED_MS = 20_000;

@@ -8,9 +8,10 @@ import {
   isReplyWithSlot,
   pathTo,
 } from '../../../check/clients/verbatim.js';
-import type { ClusterHarness, NodeTraits } from '../harness/harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import { clientValueAt } from '../options/options.js';
 import type { DrivenCluster } from '../run/cluster.js';
+import type { NodeTraits } from '../run/traits.js';
 import type { TimerRoles } from '../timers/timer-roles.js';
 import { serve } from './timer-probe.js';
 import { WatchedRun } from './watched-run.js';

@@ -478,7 +478,7 @@ const RUNS_PER_EVIDENCE_RUN = 20;
  * a simulation in which nothing happens. A small number of runs is the user's choice and lowers the
  * requirement.
  */
-export function missingEvidence(reached: ClusterCoverage): string | null {
+export function missingRuns(reached: ClusterCoverage): string | null {
   const { runs, evidenceRuns, simulatedRuns, simulatedEvidenceRuns } = reached;
   const required = Math.min(
     ENOUGH_EVIDENCE_RUNS,
@@ -490,6 +490,10 @@ export function missingEvidence(reached: ClusterCoverage): string | null {
       `${plural(simulatedRuns, 'simulated run')} completed enough client requests, and a pass needs ${required}`
     );
   return evidenceRuns > 0
-    ? (missingOperations(reached) ?? describeUnreportedKinds(reached.requiredKinds))
+    ? missingOperations(reached)
     : `too little happened: none of ${plural(runs, 'run')} completed enough client requests`;
 }
+
+/** Also says so if the nodes never report a kind of event that they must. */
+export const missingEvidence = (reached: ClusterCoverage): string | null =>
+  missingRuns(reached) ?? describeUnreportedKinds(reached.requiredKinds);

@@ -13,6 +13,7 @@ import {
 } from '../../../schedule/schedule.js';
 import type { NodeAnswer } from '../../../trace/wire/wire.js';
 import type { Connection } from '../../adapter/connection.js';
+import { AdapterProcess } from '../../adapter/driver.js';
 import { DriverError } from '../../adapter/error.js';
 import { PrintedLines, capturingConsole } from '../../adapter/printed-lines.js';
 import type { Disks } from '../../adapter/temp-folder.js';
@@ -28,13 +29,18 @@ import {
 import { signatureOfUncaught } from '../recording/uncaught.js';
 import type { ClusterFinding } from '../report/finding.js';
 import { type ProgramEffects, withProgramLines } from '../report/program-lines.js';
-import type { ClusterReport } from '../report/report.js';
 import { type NodeHosts, delegateTo, openHosts, withOutcomesOnly } from '../run/hosts.js';
 import { withSortedOutput } from '../run/output-order.js';
 import { stepsOf } from '../run/steps.js';
+import type { CommandSubject } from '../threads/task.js';
 
 /** Connects to a node whose stderr goes to `printed`. */
 export type ConnectPrinting = (printed: PrintedLines) => Connection;
+
+export const connectPrintingTo =
+  ({ command, limits }: CommandSubject): ConnectPrinting =>
+  (printed) =>
+    new AdapterProcess(command, { ...limits, answering: 'node', onStderr: printed.push });
 
 /** Only an unshrunk schedule should reach these limits. */
 const MAX_RECORDED_CHARS = 4_000_000;
@@ -44,19 +50,20 @@ const RECORDED_CHECK_STEPS = 60;
 
 const DIFFERENT_RUN = 'states and printed lines, because the nodes did not repeat this run';
 
-export async function withFinalReplays(
-  report: ClusterReport,
+/** Returns the findings in their order, each with what its replay has added. */
+export async function recordFindings(
+  findings: readonly ClusterFinding[],
   connect: ConnectPrinting,
   disks: Disks,
-): Promise<ClusterReport> {
-  const findings: ClusterFinding[] = [];
+): Promise<ClusterFinding[]> {
+  const recorded: ClusterFinding[] = [];
   const setup = { connect, disks, asksForState: true };
-  for (const finding of report.findings)
-    findings.push({
+  for (const finding of findings)
+    recorded.push({
       ...(await withFinalReplay(finding, setup)),
       ...(finding.shortRun && { shortRun: await withFinalReplay(finding.shortRun, setup) }),
     });
-  return { ...report, findings };
+  return recorded;
 }
 
 interface ReplaySetup {
@@ -133,7 +140,6 @@ class FinalReplay {
         endsAtUncaught: signatureOfUncaught(finding.output[0]),
       }),
     });
-    cluster.followsSavedRun = true;
     // What a calm start prints matters only if the cluster then does nothing.
     if (finding.calmMs && actions[0]?.do !== 'quiet') await this.printed.take();
     const deadlineMs = performance.now() + MAX_REPLAY_MS;
@@ -198,7 +204,7 @@ class FinalReplay {
       },
       callNode: async (node, body) => this.takeEffects(await this.hosts.callNode(node, body)),
     };
-    return new ClusterHarness(hosts, this.setup.disks, CLUSTER_DEFAULTS);
+    return new ClusterHarness(hosts, this.setup.disks, CLUSTER_DEFAULTS, { followsSavedRun: true });
   }
 
   private get isProgram(): boolean {

@@ -17,28 +17,27 @@ import {
   setupOf,
 } from '../../../schedule/schedule.js';
 import type { SentMessage } from '../../../trace/wire/wire.js';
-import { DriverError } from '../../adapter/error.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { wantsReads } from '../declarations/request-ids.js';
 import { type ClusterRun, type SearchSetup, ClusterHarness } from '../harness/harness.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS, reportsEachFailure } from '../options/options.js';
 import { watchJoining } from '../probes/start-probe.js';
+import { type ClusterCoverage, coverageOfRun, replicaJumpsOf } from '../progress/coverage.js';
 import { addCheck } from '../progress/statistics.js';
-import { ASSERTION, isAssertion } from '../recording/node-failure.js';
-import { NodeFailure, endingIn } from '../report/node-failure.js';
-import { type ClusterReport, composeClusterReport } from '../report/report.js';
-import type { ReplayFit } from '../report/suite-results.js';
+import { isAssertion } from '../recording/node-failure.js';
+import { type FactsListener, type ReplayFit, type SuiteFacts, NO_SEARCH } from '../report/facts.js';
+import { toleratesAssertions } from '../report/selection.js';
 import { EXCUSED_REPLAY, describeUnfinishedCheck } from '../report/unjudged-checks.js';
 import { type StepAnswer, canCutSteps } from '../run/cut-steps.js';
 import type { NodeHosts } from '../run/hosts.js';
 import type { Excuse } from '../run/phase-ending.js';
 import { reusedBallotRuns } from '../scripts/reused-ballot.js';
-import type { FindingsListener } from '../search/search.js';
 import { type Step, AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
 import { listFailures } from '../triage/distinct-failures.js';
 import { type ReportedFailure, judgeFailure } from '../triage/failures.js';
+import { gatherAfterError, gatherFacts } from '../triage/suite-facts.js';
 import { findAlikeChoices } from './alike-choices.js';
 
 /** A fix can prevent everything after the bug, but not the messages that lead up to it. */
@@ -46,23 +45,22 @@ const MIN_MATCHED_SHARE = 0.25;
 
 type Ending = Pick<SearchSetup, 'endsAtUncaught'>;
 
-/** Replays one schedule without shrinking it. Throws NodeFailure. */
+interface ReplayOptions extends Partial<ClusterOptions> {
+  readonly onFacts?: FactsListener<SuiteFacts> | undefined;
+}
+
+/** Replays one schedule without shrinking it. */
 export async function replaySchedule(
   hosts: NodeHosts,
   disks: Disks,
   schedule: Schedule,
-  options: Partial<ClusterOptions> & FindingsListener = {},
+  options: ReplayOptions = {},
   ending: Ending = {},
-): Promise<ClusterReport> {
+): Promise<SuiteFacts> {
   const harness = new ClusterHarness(
     hosts,
     disks,
-    {
-      ...CLUSTER_DEFAULTS,
-      ...options,
-      nodes: schedule.nodes,
-      seed: schedule.seed,
-    },
+    { ...CLUSTER_DEFAULTS, ...options, nodes: schedule.nodes, seed: schedule.seed },
     {
       usesPrecheck: false,
       followsSavedRun: true,
@@ -70,17 +68,13 @@ export async function replaySchedule(
       traits: { verbatim: schedule.verbatim },
     },
   );
-  const composeEarly = (): ClusterReport =>
-    composeClusterReport({
-      harness,
-      coverage: { systematicResult: null, handoverRuns: null, randomRuns: null, isUnderWay: true },
-      failures: [],
-    });
-  options.onFindings?.(composeEarly(), composeEarly);
+  const gatherEarly = (): SuiteFacts =>
+    gatherFacts(harness, [], { coverage: { ...NO_SEARCH, unfinished: 'under way' } });
+  options.onFacts?.(gatherEarly(), gatherEarly);
   const changedClocks = findClockMismatch(schedule, hosts);
   // On arbitrary clocks, even a lease that has been fixed would fail.
-  const refusal =
-    findRequestMismatch(schedule, hosts) ?? (hosts.hello.clocks ? undefined : changedClocks);
+  const requestMismatch = findRequestMismatch(schedule, hosts);
+  const refusal = requestMismatch ?? (hosts.hello.clocks ? undefined : changedClocks);
   // A node that dies if it cannot join is excused, as it was in the search.
   const joining =
     schedule.calmMs === 0 &&
@@ -90,7 +84,12 @@ export async function replaySchedule(
     refusal === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
     'saved',
   );
-  const run = await perform(harness, schedule, ending, (cluster) => adaptedRun.actionsFor(cluster));
+  let run: ClusterRun;
+  try {
+    run = await perform(harness, schedule, ending, (cluster) => adaptedRun.actionsFor(cluster));
+  } catch (error) {
+    return gatherAfterError(harness, error);
+  }
   const counterparts = counterpartsOf(schedule, adaptedRun.performedSteps);
   const counts = countMatches(schedule, counterparts);
   const hasDiverged = counts.changed + counts.skipped > 0;
@@ -122,7 +121,11 @@ export async function replaySchedule(
   const runs = [run];
   const isEmpty = schedule.actions.length === 0 && schedule.settings === undefined;
   if (!hasFailed && !isEmpty && (hasDiverged || !harness.statistics.hasDecided))
-    runs.push(await performWithoutFaults(probe, schedule));
+    try {
+      runs.push(await performWithoutFaults(probe, schedule));
+    } catch (probeError) {
+      return gatherAfterError(probe, probeError);
+    }
   let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
   if (!hasFailed)
     mismatch =
@@ -135,26 +138,38 @@ export async function replaySchedule(
   if (found.length === 0) mismatch ??= describeUnfinishedCheck(checks.at(-1));
   if (isResumed && found.length === 0)
     mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
-  const report = composeClusterReport({
-    harness,
-    coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
-    failures,
+  const isTolerated = error === undefined || (toleratesAssertions(options) && isAssertion(error));
+  return gatherFacts(harness, failures, {
+    coverage: NO_SEARCH,
+    ending: isTolerated ? undefined : { error, schedule: harness.latestSchedule },
     replayed: {
-      schedule,
-      run,
+      actionCount: schedule.actions.length,
       fit: {
         ...counts,
         ...(mismatch !== undefined && { mismatch }),
         ...(excusedStall !== undefined && { excusedStall }),
         ...(changedClocks !== undefined && { changedClocks }),
       },
+      reached: coverageOfReplay(harness, run),
       decidesWithoutFaults: probe.statistics.hasDecided,
+      hasSkippedCheck: checks.some(({ kind }) => kind === 'not run'),
+      isClockMismatch: !hasFailed && requestMismatch === undefined && changedClocks !== undefined,
     },
   });
-  const toleratesAssertions =
-    options.keepGoing === true || options.knownFailures?.includes(ASSERTION) === true;
-  if (error === undefined || (toleratesAssertions && isAssertion(error))) return report;
-  throw endingIn(error, harness.latestSchedule, report);
+}
+
+function coverageOfReplay(
+  { statistics }: ClusterHarness,
+  { cluster }: ClusterRun,
+): ClusterCoverage {
+  const { unjudgedChecks, hasAbandonedLoad } = statistics.reached;
+  return {
+    ...coverageOfRun(cluster),
+    ...replicaJumpsOf(cluster),
+    livenessChecks: Number(statistics.livenessPhaseCount > 0),
+    ...(unjudgedChecks && { unjudgedChecks }),
+    ...(hasAbandonedLoad && { hasAbandonedLoad }),
+  };
 }
 
 /** A schedule is saved for its last check, but in a changed run the same stall may come earlier. */
@@ -184,7 +199,7 @@ async function performWithoutFaults(
   const run = await perform(harness, schedule, { endsAtUncaught: true }, [
     { do: 'quiet', node: harness.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
   ]);
-  if (run.error !== undefined) throw new NodeFailure(run.error, harness.latestSchedule);
+  if (run.error !== undefined) throw run.error;
   return run;
 }
 
@@ -252,18 +267,14 @@ async function findSettingMismatch(
   );
 }
 
-async function perform(
+function perform(
   harness: ClusterHarness,
   schedule: Schedule,
   ending: Ending,
   actions: Parameters<ClusterHarness['run']>[0],
 ): Promise<ClusterRun> {
-  try {
-    const setup = setupOf(withSavedPools(schedule, harness.hosts.hello));
-    return await harness.run(actions, 'none', true, { ...setup, ...ending });
-  } catch (error) {
-    throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
-  }
+  const setup = setupOf(withSavedPools(schedule, harness.hosts.hello));
+  return harness.run(actions, 'none', true, { ...setup, ...ending });
 }
 
 /** For each saved action, the action that was performed in its place, if any. */

@@ -10,9 +10,9 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import { Terms } from '../../terms.js';
 import { driveClusterModule } from '../drive.js';
 import { describeFailing } from '../recording/node-failure.js';
+import { reportOnFailures } from '../testing/reports.js';
 import { FailureTriage } from '../triage/triage.js';
 import { describeClusterReport } from './report-text.js';
-import { composeClusterReport } from './report.js';
 
 const SMALL = { schedules: 2, runs: 0, shrinkRuns: 0, threads: 1 };
 const REQUEST = { do: 'propose', node: 'n1', value: 'x' } as const;
@@ -40,12 +40,7 @@ test.each([
   await triage.examine(
     await harness.run([REQUEST, { ...DELIVERY, do: 'duplicate' }, DELIVERY, DELIVERY], 'consensus'),
   );
-  const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
-  const { verdict, next } = composeClusterReport({
-    harness,
-    coverage,
-    failures: triage.reportedFailures,
-  });
+  const { verdict, next } = reportOnFailures(harness, triage.reportedFailures);
   expect([verdict, /"links".*TCP/.test(next.join())]).toEqual(['unsafe', isNamed]);
 });
 
@@ -282,11 +277,7 @@ test.each([
     const check = { do: 'quiet', node: 'n1', steps: 200 } as const;
     await triage.examine(await harness.run([{ ...REQUEST, value: 'y' }, check], 'consensus'));
     await triage.reportMilderFailures();
-    const { findings, next } = composeClusterReport({
-      harness,
-      coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
-      failures: triage.reportedFailures,
-    });
+    const { findings, next } = reportOnFailures(harness, triage.reportedFailures);
     expect([findings[0]?.rule, next.join().includes('orTimeout')]).toEqual(['stuck', isNamed]);
   },
 );

@@ -4,8 +4,8 @@ import { describeException, isExceptionId } from '../../../../model/rules/except
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness/harness.js';
 import { mayPass } from './assessment.js';
+import type { SuiteFacts } from './facts.js';
 import { listRuledOutFaults } from './machine-faults.js';
 
 const UNCONFINED =
@@ -13,7 +13,7 @@ const UNCONFINED =
   'Only Linux 6.2 or later, with Landlock and seccomp, can enforce that.';
 
 /** Describes the guarantees of links, clocks and machines that the adapter declares and the verdict assumes. */
-export function describeGuarantees({ hosts: { hello } }: ClusterHarness): string[] {
+export function describeGuarantees({ hello }: SuiteFacts): string[] {
   const { links, clocks } = hello;
   return [
     ...(links?.fifo === true ? ['links deliver messages in order'] : []),
@@ -23,27 +23,27 @@ export function describeGuarantees({ hosts: { hello } }: ClusterHarness): string
   ];
 }
 
-export function listAssumptions(harness: ClusterHarness, verdict: Verdict): string[] {
-  const terms = new Terms(harness.hosts.hello);
+export function listAssumptions(suite: SuiteFacts, verdict: Verdict): string[] {
+  const terms = new Terms(suite.hello);
   return [
-    ...(harness.options.program?.buildWarnings ?? []),
-    ...(harness.hosts.hello.caps?.confined === false ? [UNCONFINED] : []),
-    ...describeGuarantees(harness).map(
+    ...(suite.options.program?.buildWarnings ?? []),
+    ...(suite.hello.caps?.confined === false ? [UNCONFINED] : []),
+    ...describeGuarantees(suite).map(
       (guarantee) =>
         `The ${terms.noun} declares that ${guarantee}, so only such schedules were run.`,
     ),
-    ...(harness.hosts.hello.caps?.matchedReplies === true
+    ...(suite.hello.caps?.matchedReplies === true
       ? [
           'Any message may arrive late, even after a restart. ' +
             `${terms.capability('matchedReplies')} applies ` +
             'only to --role leader, because paxcheck cannot tell replies from requests here.',
         ]
       : []),
-    ...(mayPass(verdict) ? [...harness.statistics.exercisedCounts.keys()] : [])
+    ...(mayPass(verdict) ? [...suite.statistics.exercisedCounts.keys()] : [])
       .filter(isExceptionId)
       .sort()
       .map((id) => `In some runs, ${describeException(id)}.`),
-    ...[...harness.statistics.skipReasons]
+    ...[...suite.statistics.skipReasons]
       .sort()
       .map((reason) => `The ${terms.noun} skipped some inputs: ${reason}`),
   ];

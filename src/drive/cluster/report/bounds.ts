@@ -1,8 +1,7 @@
 /** Says how much a cluster test has tried. */
 
-import { SYSTEMATIC_KILL_SHARE } from '../options/options.js';
 import { countOutages } from './assessment.js';
-import type { ClusterSuiteResults } from './suite-results.js';
+import type { Selection } from './selection.js';
 
 export interface ClusterBounds {
   readonly nodes: number;
@@ -44,27 +43,24 @@ export interface ClusterBounds {
   readonly steps: number;
 }
 
-export function describeBounds(
-  results: ClusterSuiteResults,
-  failingSize: number | undefined,
-): ClusterBounds {
-  const { harness, replayed } = results;
-  const { systematicResult, handoverRuns, randomRuns } = results.coverage;
-  const minorityDown = countOutages(results);
-  const { options, hosts } = harness;
-  const { livenessPhaseCount, runCount, stepCount } = harness.statistics;
-  const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
+export function describeBounds({ described, confirming }: Selection): ClusterBounds {
+  const { suite, findings } = described;
+  const { hello, options, statistics, replayed } = suite;
+  const { systematicResult, handoverRuns, randomRuns } = suite.coverage;
+  const minorityDown = countOutages(suite);
+  const { livenessPhaseCount, runCount, stepCount } = statistics;
+  const { values, actions, proposals, crashes, seed, quietSteps } = options;
+  const nodes = findings[0]?.nodes ?? options.nodes;
   return {
-    nodes: failingSize ?? nodes,
+    nodes,
     values,
     actions,
     proposals,
     crashes,
     seed,
-    ...(hosts.hello.clocks && { drift: hosts.hello.clocks.drift }),
-    restarts: !harness.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
-    ...(replayed === undefined &&
-      !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.statistics.crashCount }),
+    ...(hello.clocks && { drift: hello.clocks.drift }),
+    restarts: !suite.canCrash ? 'none' : hello.caps?.crash === true ? 'crash' : 'kill',
+    ...(replayed === undefined && suite.hasSpentKills && { kills: statistics.crashCount }),
     systematic: systematicResult && {
       schedules: systematicResult.scheduleCount,
       departures: options.departures,
@@ -74,7 +70,7 @@ export function describeBounds(
     },
     random: randomRuns === null ? null : { runs: randomRuns },
     ...(handoverRuns !== null && handoverRuns > 0 && { halfWay: handoverRuns }),
-    replayed: replayed === undefined ? null : replayed.schedule.actions.length,
+    replayed: replayed?.actionCount ?? null,
     quiet: {
       steps: quietSteps,
       phases: livenessPhaseCount,
@@ -82,5 +78,9 @@ export function describeBounds(
     },
     runs: runCount,
     steps: stepCount,
+    ...(confirming && { halves: confirming.suite.options.nodes }),
+    ...(confirming?.suite.purpose === 'second' && {
+      oneMore: confirming.suite.statistics.runCount,
+    }),
   };
 }

@@ -3,8 +3,8 @@
 import { count } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness/harness.js';
 import { declaredVerbatimOf } from '../recording/trace-recorder.js';
+import type { SuiteFacts } from './facts.js';
 
 interface Caveat {
   readonly headline: string;
@@ -13,12 +13,11 @@ interface Caveat {
 
 export function listCaveats({
   traits,
-  hosts,
-  reached,
-  statistics: { encodedEntryCount, emptyReadCount },
-}: ClusterHarness): Caveat[] {
+  hello,
+  statistics: { reached, encodedEntryCount, emptyReadCount },
+}: SuiteFacts): Caveat[] {
   const { hidesValues, witnesses, variesWithSettings, joining } = traits;
-  const terms = new Terms(hosts.hello);
+  const terms = new Terms(hello);
   const caveats: Caveat[] = [];
   if (joining?.fatalError !== undefined || reached.unjudgedChecks?.start !== undefined)
     caveats.push({
@@ -43,7 +42,7 @@ export function listCaveats({
         'their requests as JSON.' +
         (terms.isProgram ? '' : ' In a replicated log, also list those requests in "ops".'),
     });
-  if (declaredVerbatimOf(hosts.hello) === false)
+  if (declaredVerbatimOf(hello) === false)
     caveats.push({
       headline: `values were not compared with the clients', as the ${terms.noun} declares`,
       advice: `To find damaged commands, report decoded values, and ${terms.declare('verbatim', 'true')}.`,

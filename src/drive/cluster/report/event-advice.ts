@@ -7,8 +7,9 @@ import { Terms } from '../../terms.js';
 import { type JudgedHello, isOutcomeKind } from '../declarations/outcomes.js';
 import { wantsReads } from '../declarations/request-ids.js';
 import { STORE_ADVICE, isStore } from '../declarations/store.js';
-import type { ClusterHarness } from '../harness/harness.js';
 import type { ClusterCoverage } from '../progress/coverage.js';
+import type { RunStatistics } from '../progress/statistics.js';
+import type { SuiteFacts } from './facts.js';
 
 const PROGRAM_GUIDE = 'docs/guides/programs.md';
 const READS_GUIDE = 'docs/guides/fault-injection.md#report-reads';
@@ -99,14 +100,16 @@ export const lacksWholeLogDecisions = ({ wholeLog, decisions }: ClusterCoverage)
   wholeLog !== undefined && decisions === null;
 
 /** Returns true if decisions are ignored and the nodes report nothing else, so every run looks stuck. */
-export const hidesProgress = ({ hosts: { hello }, statistics, reached }: ClusterHarness): boolean =>
+export const hidesProgress = (
+  hello: JudgedHello,
+  { hasDecided, reached }: RunStatistics,
+): boolean =>
   hello.outcomesOnly === true &&
   !isOutcomeKind('decided', driveProfileOf(hello)) &&
-  (!statistics.hasDecided || lacksWholeLogDecisions(reached));
+  (!hasDecided || lacksWholeLogDecisions(reached));
 
 /** The advice for nodes that reported no decision. */
-export function adviseDecisionEvents({ hosts, statistics }: ClusterHarness): string {
-  const hello: JudgedHello = hosts.hello;
+export function adviseDecisionEvents({ hello, statistics }: SuiteFacts): string {
   const { adoptsWholeLog, hasSlots, hasMutableValue, completionKinds } = driveProfileOf(hello);
   if (isStore(hello)) return STORE_ADVICE;
   if (hello.caps?.sockets === true)
@@ -145,7 +148,7 @@ export const adviseDamagedCommand = (hello: JudgedHello): string =>
 
 /** The advice for nodes that do not declare their proposals and votes complete. */
 export function adviseProtocolEvents(
-  { hosts: { hello }, statistics }: ClusterHarness,
+  { hello, statistics }: SuiteFacts,
   reason = 'Otherwise a bug is detected only in the few runs that end in conflicting decisions.',
 ): string {
   const hasVoters = statistics.voters.size > 0;

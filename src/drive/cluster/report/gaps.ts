@@ -1,9 +1,8 @@
 /** Why a cluster test cannot pass whatever it has found, each reason with its remedy. */
 
 import { count, plural } from '../../../base/base.js';
-import type { ClusterCoverage } from '../progress/coverage.js';
 import { listEventGaps } from './event-advice.js';
-import type { ClusterSuiteResults } from './suite-results.js';
+import type { SuiteFacts } from './facts.js';
 import { EXCUSED_REPLAY } from './unjudged-checks.js';
 
 export interface Gap {
@@ -17,23 +16,23 @@ export interface Gap {
 export const describeGap = ({ reason, remedy }: Gap): string =>
   remedy === undefined ? `${reason}.` : `${reason}. ${remedy}`;
 
-export const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
-  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
+export const wasCutShort = ({ coverage, isLate, replayed }: SuiteFacts): boolean =>
+  replayed === undefined && (coverage.wasCutShort === true || isLate);
 
-export const adviseMoreTime = ({ timeAdvice }: ClusterSuiteResults): string =>
+const adviseMoreTime = ({ timeAdvice }: SuiteFacts): string =>
   timeAdvice ?? 'Raise or omit --max-seconds.';
 
 /** Whatever the time limit has left out might have failed. */
-export function lackOfTimeOf(results: ClusterSuiteResults): Gap | undefined {
-  if (!wasCutShort(results)) return undefined;
-  const { harness, requiredRuns = 0 } = results;
-  const { simulatedRuns } = harness.reached;
+export function lackOfTimeOf(suite: SuiteFacts): Gap | undefined {
+  if (!wasCutShort(suite)) return undefined;
+  const { reached, requiredRuns = 0 } = suite;
+  const { simulatedRuns } = reached;
   return {
     reason:
       simulatedRuns < requiredRuns
         ? `time ran out after ${count(simulatedRuns)} of the ${plural(requiredRuns, 'simulated run')} that a pass needs`
         : 'time ran out before the last checks that a pass needs',
-    remedy: adviseMoreTime(results),
+    remedy: adviseMoreTime(suite),
   };
 }
 
@@ -43,30 +42,29 @@ export const TOO_EARLY: Gap = {
   voidsTest: true,
 };
 
-export function replayGapOf({ replayed, harness }: ClusterSuiteResults): Gap | undefined {
-  const { mismatch, changedClocks, excusedStall } = replayed?.fit ?? {};
+export function replayGapOf({ replayed, hello }: SuiteFacts): Gap | undefined {
+  const { mismatch, excusedStall } = replayed?.fit ?? {};
   if (mismatch === undefined) return undefined;
   if (excusedStall !== undefined)
     return { reason: mismatch, remedy: EXCUSED_REPLAY[excusedStall].advice, voidsTest: true };
-  const { clocks } = harness.hosts.hello;
+  const { clocks } = hello;
   return {
     reason: `the schedule cannot be replayed on these nodes: ${mismatch}`,
-    remedy:
-      mismatch === changedClocks
-        ? 'Search again without --replay, because the schedule may not reach its bug on other clocks. To replay it anyway, ' +
-          (clocks
-            ? `set "clocks": {"drift": ${clocks.drift}} in the file.`
-            : 'remove "clocks" from the file.')
-        : 'Check that the schedule belongs to this implementation. If its messages, timers or settings were ' +
-          'changed, change them in the file too, or save a new schedule with --save.',
+    remedy: replayed?.isClockMismatch
+      ? 'Search again without --replay, because the schedule may not reach its bug on other clocks. To replay it anyway, ' +
+        (clocks
+          ? `set "clocks": {"drift": ${clocks.drift}} in the file.`
+          : 'remove "clocks" from the file.')
+      : 'Check that the schedule belongs to this implementation. If its messages, timers or settings were ' +
+        'changed, change them in the file too, or save a new schedule with --save.',
     voidsTest: true,
   };
 }
 
 /** A confirmed stall settles the question, whatever the trials that shrank it have needed. */
-function doubtfulSkipOf({ harness, failures }: ClusterSuiteResults): Gap | undefined {
-  const timer = harness.statistics.doubtfulSkip;
-  if (timer === undefined || failures.some(({ run }) => run.stuckNode !== null)) return undefined;
+function doubtfulSkipOf({ statistics, failures }: SuiteFacts): Gap | undefined {
+  const timer = statistics.doubtfulSkip;
+  if (timer === undefined || failures.some(({ stall }) => stall !== undefined)) return undefined;
   return {
     reason:
       `the cluster was stuck until all clocks jumped to a timer of ${timer.afterMs} ms at ${timer.node}; ` +
@@ -74,17 +72,21 @@ function doubtfulSkipOf({ harness, failures }: ClusterSuiteResults): Gap | undef
   };
 }
 
-export function listGaps(results: ClusterSuiteResults, reached: ClusterCoverage): Gap[] {
-  const { harness, coverage, failures, suspectedStalls, unrepeatedRunNumber = null } = results;
-  const { lostLineCount } = harness.statistics;
+export const ENDED_BY_ERROR = 'an error ended the search';
+
+/** Leaves out the lack of time. */
+export function listGaps(suite: SuiteFacts): Gap[] {
+  const { statistics, reached, coverage, failures, isLate } = suite;
+  const { suspectedStalls, unrepeatedRunNumber = null } = suite;
+  const { lostLineCount } = statistics;
   const gaps: (Gap | false)[] = [
-    replayGapOf(results) ?? false,
-    doubtfulSkipOf(results) ?? false,
-    coverage.endedBy !== undefined && { reason: 'an error ended the search' },
+    replayGapOf(suite) ?? false,
+    doubtfulSkipOf(suite) ?? false,
+    coverage.unfinished === 'error' && { reason: ENDED_BY_ERROR },
     unrepeatedRunNumber !== null && {
       reason:
         `simulated run ${unrepeatedRunNumber} failed in a worker thread but ` +
-        (harness.options.isLate()
+        (isLate
           ? 'time ran out before it failed again'
           : 'passed when repeated, so the nodes are not deterministic'),
       remedy:
@@ -97,16 +99,15 @@ export function listGaps(results: ClusterSuiteResults, reached: ClusterCoverage)
       remedy: 'Make the nodes report every event, because a lost event can hide a violation.',
     },
     suspectedStalls !== undefined &&
-      (coverage.isUnderWay || failures.some(({ failureKind }) => failureKind === 'error')
+      (coverage.unfinished === 'under way' || failures.some(({ kind }) => kind === 'error')
         ? {
             reason: `the cluster may be stuck in ${plural(suspectedStalls.runs, 'run')}, which is not yet confirmed`,
           }
         : {
             reason: 'time ran out before it was clear whether a busy cluster is stuck',
-            remedy: adviseMoreTime(results),
+            remedy: adviseMoreTime(suite),
           }),
-    ...listEventGaps(reached, { isReplay: results.replayed !== undefined }),
-    lackOfTimeOf(results) ?? false,
+    ...listEventGaps(reached, { isReplay: suite.replayed !== undefined }),
   ];
   return gaps.filter((gap) => gap !== false);
 }

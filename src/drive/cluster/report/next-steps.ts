@@ -4,10 +4,10 @@ import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { adviseRealTimers } from '../../adapter/host-limits.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import type { CommonReport } from '../../common-report.js';
 import { Terms } from '../../terms.js';
+import { adviseDeclaringRegister } from '../../undeclared-register.js';
 import { isStore } from '../declarations/store.js';
-import type { ClusterHarness } from '../harness/harness.js';
+import { livenessPropertyNamed } from '../liveness/properties.js';
 import { ASSERTION } from '../recording/node-failure.js';
 import { type Assessment, mayPass, unknownImpacts, adviseMoreRuns } from './assessment.js';
 import { listCaveats } from './caveats.js';
@@ -16,10 +16,10 @@ import {
   adviseDecisionEvents,
   adviseProtocolEvents,
 } from './event-advice.js';
+import type { Ending, SuiteFacts } from './facts.js';
 import type { ClusterFinding } from './finding.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
 import { adviseOnFaults } from './machine-faults.js';
-import type { ClusterSuiteResults } from './suite-results.js';
 import { adviseWeakSearch } from './weak-search.js';
 
 /** A program's transport is known: its TCP never repeats a write, and its UDP may. */
@@ -68,61 +68,58 @@ const hasSeparateNodes = ({ start = [], steps = [], calmMs }: ClusterFinding): b
   calmMs === undefined &&
   [...start, ...steps].every(({ node, out = [] }) => out.every(({ to }) => to === node));
 
-export function listNextSteps(
-  results: ClusterSuiteResults,
-  assessment: Assessment,
-  common: CommonReport<'cluster'>,
-): string[] {
-  const { harness, failures } = results;
-  const { findings, reached, evidence, undeclaredRoles } = assessment;
+/** Says how to refuse an edge-case value, if the failure needs one. */
+export const adviseOnEdgeValue = (ending: Ending | undefined): string[] =>
+  ending?.edgeValue === undefined
+    ? []
+    : [
+        `If your design does not support the value ${JSON.stringify(ending.edgeValue)}, refuse it in propose, ` +
+          'or declare "values": {"kind": "word"}.',
+      ];
+
+export function listNextSteps(assessment: Assessment): string[] {
+  const { suite, verdict, findings, evidence, undeclaredRoles } = assessment;
   const { lackOfTime, lackOfEvidence, lacksKinds, onlyLacksRuns } = assessment;
-  const { verdict } = common;
-  const { hello } = harness.hosts;
+  const { hello, reached, failures } = suite;
   const { outcomesOnly, caps } = hello;
   // The other verdicts do not rest on the gaps, and so their summaries name none.
   const decisiveGaps = verdict === 'inconclusive' ? assessment.gaps : [];
   // A program starts with a run without faults, which needs little time to decide.
   const mayHaveLackedTime =
-    lackOfTime !== null && !evidence.tested && harness.options.program === undefined;
+    lackOfTime !== undefined && !evidence.tested && suite.options.program === undefined;
   return [
+    ...(suite.looksLikeRegister ? [adviseDeclaringRegister(new Terms(hello))] : []),
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
     ...(caps?.sockets === true && findings.filter(isConflict).some(hasSeparateNodes)
       ? [SEPARATE_NODES_ADVICE]
       : []),
     ...findings.slice(0, 1).flatMap((first) => adviseOnFaults(first.shortRun ?? first, hello)),
-    ...(mayPass(verdict) ? listCaveats(harness).map(({ advice }) => advice) : []),
+    ...(mayPass(verdict) ? listCaveats(suite).map(({ advice }) => advice) : []),
     ...(mayPass(verdict) || onlyLacksRuns
-      ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
+      ? adviseWeakSearch(reached, suite.traits.timers, suite.hasShortRuns === true)
       : []),
-    ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(harness)
-      ? [adviseProtocolEvents(harness)]
+    ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(suite)
+      ? [adviseProtocolEvents(suite)]
       : []),
     ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${lackOfEvidence}.`] : []),
     ...new Set(decisiveGaps.flatMap(({ remedy }) => remedy ?? [])),
-    ...(failures.some(({ needsDuplicate }) => needsDuplicate === true)
-      ? [adviseOnDuplicates(hello)]
-      : []),
-    ...(!outcomesOnly && hasIncompletePhase2Log(harness) && findings.some(lacksVotes)
-      ? [
-          adviseProtocolEvents(
-            harness,
-            'The report can then name the step that causes this failure.',
-          ),
-        ]
+    ...(failures.some(({ needsDuplicate }) => needsDuplicate) ? [adviseOnDuplicates(hello)] : []),
+    ...(!outcomesOnly && hasIncompletePhase2Log(suite) && findings.some(lacksVotes)
+      ? [adviseProtocolEvents(suite, 'The report can then name the step that causes this failure.')]
       : []),
     ...(decisiveGaps.some(({ voidsTest }) => voidsTest) || mayHaveLackedTime
       ? []
-      : suggestNextSteps(common, findings, results)),
-    ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
-    ...(onlyLacksRuns && !lacksKinds ? [adviseMoreRuns(harness)] : []),
+      : suggestNextSteps(assessment)),
+    ...(verdict === 'inconclusive' ? suggestRaisingLimits(suite) : []),
+    ...(onlyLacksRuns && !lacksKinds ? [adviseMoreRuns(suite)] : []),
+    ...adviseOnEdgeValue(suite.ending),
   ];
 }
 
 /** Suggests the options that help when a limit was reached. */
-function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
-  const { harness, failures } = results;
-  const { options } = harness;
-  const impacts = unknownImpacts(failures);
+function suggestRaisingLimits(suite: SuiteFacts): string[] {
+  const { options } = suite;
+  const impacts = unknownImpacts(suite);
   if (impacts.length === 0) return [];
   return [
     ...(impacts.some(({ limit }) => limit === 'impact-states') ? ['Raise --max-states.'] : []),
@@ -135,70 +132,61 @@ function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
 /** The smallest cluster in which a majority is less than all nodes. */
 const MIN_FAULT_TOLERANT_NODES = 3;
 
-function suggestNextSteps(
-  { verdict, tested }: CommonReport<'cluster'>,
-  findings: readonly ClusterFinding[],
-  results: ClusterSuiteResults,
-): string[] {
+function suggestNextSteps({ suite, verdict, evidence, findings }: Assessment): string[] {
+  const { hello, options, failures } = suite;
   if (findings[0]?.rule === ASSERTION && findings[0].differs === undefined)
     return [
       'Fix the bug, and keep the schedule as a regression test.' +
-        (results.harness.options.keepGoing ||
-        results.replayed !== undefined ||
-        results.failures.some(({ run }) => run.error?.isUncaught)
+        (options.keepGoing ||
+        suite.replayed !== undefined ||
+        failures.some(({ isUncaught }) => isUncaught)
           ? ''
           : ' The failure may hide a disagreement; add --keep-going to search past it.'),
     ];
-  const { hello } = results.harness.hosts;
-  if (!tested) return [adviseDecisionEvents(results.harness), ...adviseRealTimers(hello)];
+  if (!evidence.tested) return [adviseDecisionEvents(suite), ...adviseRealTimers(hello)];
   if (findings.some(({ differs }) => differs !== undefined))
     return [
       'Make the nodes deterministic (clocks, random numbers, ' +
         'threads), so that schedules can be replayed.',
     ];
-  const { harness, failures } = results;
-  const stallAdvice = failures.flatMap(({ run: { stuckNode, actions } }) => {
-    if (stuckNode === null) return [];
-    const isIdle = stuckNode.steps < harness.options.quietSteps;
-    const check = actions.at(-1);
-    const down = check?.do === 'quiet' ? (check.down ?? []) : [];
+  const stallAdvice = failures.flatMap(({ stall }) => {
+    if (stall === undefined) return [];
+    const isIdle = stall.steps < options.quietSteps;
+    const property = livenessPropertyNamed(stall.property);
     return [
-      stuckNode.isUnderLoad
+      stall.isUnderLoad
         ? LOAD_ADVICE
-        : !isStore(hello) &&
-          stuckNode.property.advice(isIdle && actions.length === 1, new Terms(hello)),
-      down.some((node) => !harness.layout.votes(node)) && ROLE_OUTAGE_ADVICE,
+        : !isStore(hello) && property.advice(isIdle && stall.hasNoFaults, new Terms(hello)),
+      stall.cutsOffNonVoter && ROLE_OUTAGE_ADVICE,
       !isIdle && hello.caps?.sockets === true && !isStore(hello) && DUEL_ADVICE,
-      !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
+      !isIdle && hello.clocks !== undefined && LONG_LEASE_ADVICE,
       ...adviseRealTimers(hello),
     ].filter((advice) => advice !== false);
   });
   if (findings.length > 0)
     return [
-      ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(harness.hosts.hello)]),
+      ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(hello)]),
       ...adviseClocks(findings, new Terms(hello)),
       ...new Set(stallAdvice),
       // A program's events are mostly decisions, and its schedule says more.
       ...(hello.caps?.sockets === true ? [] : [INSPECTION_ADVICE]),
     ];
   if (verdict !== 'conforms') return [];
-  if (results.replayed !== undefined)
+  if (suite.replayed !== undefined)
     return [
       'Also search without --replay, because a changed node can have the same bug on another schedule.',
     ];
   return [
-    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree ||
-    harness.reached.settings ||
-    isStore(hello)
+    ...(driveProfileOf(hello).isSingleDecree || suite.reached.settings || isStore(hello)
       ? []
       : [adviseOnSettings(hello)]),
     // Raising the delay bound adds nothing until the schedules within it are used up.
-    `To test more schedules, raise --random-runs or ${results.coverage.systematicResult?.completedDelayBound === harness.options.departures ? '--delay-bound' : '--max-schedules'}, or change --seed.`,
+    `To test more schedules, raise --random-runs or ${suite.coverage.systematicResult?.completedDelayBound === options.departures ? '--delay-bound' : '--max-schedules'}, or change --seed.`,
   ];
 }
 
 /** Returns true if the nodes may omit proposals or votes, so that a bug may show only in decisions. */
-function hasIncompletePhase2Log({ hosts }: ClusterHarness): boolean {
-  const { complete = [] } = hosts.hello;
-  return !isStore(hosts.hello) && !(complete.includes('accept') && complete.includes('accepted'));
+function hasIncompletePhase2Log({ hello }: SuiteFacts): boolean {
+  const { complete = [] } = hello;
+  return !isStore(hello) && !(complete.includes('accept') && complete.includes('accepted'));
 }

@@ -1,7 +1,7 @@
 /** What the report on a program says beyond that on any cluster. */
 
 import { Terms } from '../../terms.js';
-import type { ClusterHarness } from '../harness/harness.js';
+import type { SuiteFacts } from './facts.js';
 
 export interface ProgramFacts {
   /** Unless the adapter says whether to restart nodes: the files that they write. */
@@ -10,7 +10,7 @@ export interface ProgramFacts {
   readonly restartOptions: { readonly always: string; readonly never: string };
 }
 
-export const programFactsOf = ({ hosts, traits }: ClusterHarness): ProgramFacts => ({
+export const programFactsOf = ({ hello, traits }: SuiteFacts): ProgramFacts => ({
   ...(traits.writtenFiles && { writtenFiles: traits.writtenFiles }),
-  restartOptions: new Terms(hosts.hello).restartOptions,
+  restartOptions: new Terms(hello).restartOptions,
 });

@@ -3,21 +3,20 @@
 import { LINEARIZABILITY_RULE, RULES } from '../../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
-import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { type RuleResult, ruleResultOf } from '../../common-report.js';
-import type { ClusterHarness } from '../harness/harness.js';
-import { type ReportedFailure, findingFor } from '../triage/failures.js';
+import type { SuiteFacts } from './facts.js';
 
+/** A rule that one of the `others` violates has its result there. */
 export function summarizeRules(
-  harness: ClusterHarness,
-  failures: readonly ReportedFailure[],
+  suite: SuiteFacts,
+  others: readonly SuiteFacts[] = [],
 ): RuleResult[] {
-  const violatedRules = new Set(
-    failures.flatMap((failure) => [
-      findingFor(failure)?.rule,
-      ...failure.result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
-    ]),
-  );
+  const broken = others.flatMap(listResults).filter(({ result }) => result === 'broken');
+  return listResults(suite).map((rule) => broken.findLast(({ id }) => id === rule.id) ?? rule);
+}
+
+function listResults({ failures, statistics }: SuiteFacts): RuleResult[] {
+  const violatedRules = new Set(failures.flatMap((failure) => failure.violatedRules));
   const rules = [
     ...WHOLE_LOG_RULES,
     ...MEMBERSHIP_RULES,
@@ -26,7 +25,7 @@ export function summarizeRules(
     ...SERVICE_RULES,
   ];
   return rules.flatMap((rule) => {
-    const exercisedCount = harness.statistics.exercisedCounts.get(rule.id);
+    const exercisedCount = statistics.exercisedCounts.get(rule.id);
     if (exercisedCount === undefined) return [];
     const isBroken = violatedRules.has(rule.id);
     return [ruleResultOf(rule, Math.max(exercisedCount, Number(isBroken)), isBroken)];

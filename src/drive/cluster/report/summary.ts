@@ -1,51 +1,36 @@
 /** Writes the headline of a cluster report, after its verdict. */
 
-import type { Verdict } from '../../../../model/rules/rules.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import type { SuiteEvidence } from '../../verdict.js';
 import { describeStall } from '../liveness/properties.js';
 import { ASSERTION, describeFailing } from '../recording/node-failure.js';
-import type { ReportedFailure } from '../triage/failures.js';
 import { type Assessment, describeNoDecision, mayPass, unknownImpacts } from './assessment.js';
 import { describeGuarantees } from './assumptions.js';
 import { listCaveats } from './caveats.js';
+import type { FailureFacts, ReplayFit } from './facts.js';
 import type { ClusterFinding } from './finding.js';
 import { replayGapOf } from './gaps.js';
 import { ONLY_DECISIONS, comparesOnlyDecisions, summarizeRules } from './rules.js';
 import { SHORT_SEARCH, isShortPass } from './short-search.js';
-import type { ClusterSuiteResults, ReplayFit } from './suite-results.js';
 import { describeWeakSearch } from './weak-search.js';
 
-export function composeSummary(
-  results: ClusterSuiteResults,
-  {
-    findings,
-    reached,
-    evidence,
-    isTooEarly,
-    lackOfTime,
-    lackOfEvidence,
-    onlyLacksRuns,
-  }: Assessment,
-  verdict: Verdict,
-): string {
-  const { harness, replayed, nondeterminism = null } = results;
+export function composeSummary(assessment: Assessment): string {
+  const { suite, verdict, findings, evidence } = assessment;
+  const { isTooEarly, lackOfTime, lackOfEvidence, onlyLacksRuns } = assessment;
+  const { hello, reached, replayed, nondeterminism = null } = suite;
   const result =
     (isTooEarly ? evidence.gaps[0] : null) ??
-    (!evidence.tested && findings[0]?.rule !== ASSERTION ? lackOfTime : null) ??
-    (onlyLacksRuns ? lackOfEvidence! : summarize(results, verdict, evidence, findings));
-  const caveats = mayPass(verdict) ? listCaveats(harness) : [];
+    (!evidence.tested && findings[0]?.rule !== ASSERTION ? lackOfTime?.reason : null) ??
+    (onlyLacksRuns ? lackOfEvidence! : summarize(assessment));
+  const caveats = mayPass(verdict) ? listCaveats(suite) : [];
   return (
     result +
-    (harness.hosts.hello.outcomesOnly
-      ? '; only decisions, applied entries and answers were judged'
-      : '') +
+    (hello.outcomesOnly ? '; only decisions, applied entries and answers were judged' : '') +
     (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
     caveats.map(({ headline }) => `; ${headline}`).join('') +
     (mayPass(verdict) ? describeWeakSearch(reached) : '') +
-    (isShortPass(results, reached, verdict) ? SHORT_SEARCH : '') +
+    (isShortPass(suite, verdict) ? SHORT_SEARCH : '') +
     describeChangedClocks(replayed?.fit) +
     (nondeterminism === null ? '' : '; the nodes are not deterministic')
   );
@@ -58,13 +43,10 @@ const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> =
     : `; the schedule ran on other clocks: ${changedClocks}`;
 
 /** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
-function describeCause(
-  { cause, actions }: ClusterFinding,
-  failures: readonly ReportedFailure[],
-): string {
-  if (cause === undefined) return '';
-  const { run } = failures.find((failure) => failure.run.cluster.performedActions === actions)!;
-  return ` after ${run.cluster.recorder.firstViolation?.at ?? 'a node'} violates ${cause}`;
+function describeCause(finding: ClusterFinding, failures: readonly FailureFacts[]): string {
+  if (finding.cause === undefined) return '';
+  const { causeAt = 'a node' } = failures.find((failure) => failure.finding === finding)!;
+  return ` after ${causeAt} violates ${finding.cause}`;
 }
 
 /** Says, as a suffix for the summary, what the violation has led to, or else what it can lead to. */
@@ -73,22 +55,18 @@ function describeConsequence({ rule, harm }: ClusterFinding, possible: string): 
   return harm.rule === rule ? '' : `, and the cluster then violates ${harm.rule}`;
 }
 
-function summarize(
-  results: ClusterSuiteResults,
-  verdict: Verdict,
-  { tested, gaps }: SuiteEvidence,
-  findings: readonly ClusterFinding[],
-): string {
-  const { harness, replayed, failures } = results;
-  const nodes = findings[0]?.nodes ?? harness.options.nodes;
+function summarize({ suite, verdict, evidence, findings }: Assessment): string {
+  const { hello, options, replayed, failures } = suite;
+  const { tested, gaps } = evidence;
+  const nodes = findings[0]?.nodes ?? options.nodes;
   const cluster = `${[8, 11, 18].includes(nodes) ? 'an' : 'a'} ${nodes}-node cluster`;
-  const { failureWording } = driveProfileOf(harness.hosts.hello);
-  const replayMismatch = replayGapOf(results)?.reason;
+  const { failureWording } = driveProfileOf(hello);
+  const replayMismatch = replayGapOf(suite)?.reason;
   if (replayMismatch !== undefined) return replayMismatch;
   const [primaryFinding] = findings;
   if (primaryFinding?.rule === ASSERTION)
     return `a node in ${cluster} ${describeFailing(primaryFinding.got)}: ${primaryFinding.got}`;
-  const guarantees = joinWithAnd(describeGuarantees(harness));
+  const guarantees = joinWithAnd(describeGuarantees(suite));
   const assumed = guarantees && `, assuming that ${guarantees}`;
   switch (verdict) {
     case 'unsafe':
@@ -98,27 +76,27 @@ function summarize(
             primaryFinding!.rule +
             describeConsequence(primaryFinding!, failureWording.possible);
     case 'deviates':
-      if (failures.some(({ result }) => result.usedQuorums?.kind === 'unsafe-sizes'))
+      if (failures.some(({ usesUnsafeQuorumSizes }) => usesUnsafeQuorumSizes))
         return `the nodes use quorums whose sizes need not intersect, although no tested run ${failureWording.actual}`;
       return primaryFinding!.severity === 'liveness'
         ? describeStall(primaryFinding!)
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
-      if (!tested) return `nothing was tested: ${describeNoDecision(harness)}`;
+      if (!tested) return `nothing was tested: ${describeNoDecision(suite)}`;
       return primaryFinding?.verdict !== 'inconclusive'
         ? gaps[0]!
         : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
-            (unknownImpacts(failures)[0]?.reason ?? gaps[0] ?? 'the search for it did not finish');
+            (unknownImpacts(suite)[0]?.reason ?? gaps[0] ?? 'the search for it did not finish');
     case 'conforms':
       return replayed === undefined
         ? 'the cluster has no violations in the tested schedules' +
-            (!harness.hosts.hello.outcomesOnly &&
-            harness.options.program === undefined &&
-            comparesOnlyDecisions(summarizeRules(harness, failures))
+            (!hello.outcomesOnly &&
+            options.program === undefined &&
+            comparesOnlyDecisions(summarizeRules(suite))
               ? ONLY_DECISIONS
               : '') +
             assumed
-        : 'no violations in the replayed schedule' + (harness.hosts.hello.clocks ? assumed : '');
+        : 'no violations in the replayed schedule' + (hello.clocks ? assumed : '');
   }
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ClusterHarness } from '../harness/harness.js';
-import type { ReportedFailure } from '../triage/failures.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
+import type { RunStatistics } from '../progress/statistics.js';
+import type { FailureKind } from './facts.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -10,20 +11,15 @@ const USUAL = {
   voters: ['n3', 'n4', 'n5'],
   learners: ['n1'],
   runCount: 50,
-  failureKind: 'rule',
+  failureKind: 'safety',
   hello: {},
-  profile: {},
 };
 
 test.each([
   ['some nodes voted', {}, 'only n3, n4 and n5 ever voted'],
   ['the voters have the same majority', { voters: FOUR }, undefined],
   ['those voters stall', { voters: FOUR, failureKind: 'stuck' }, FOUR_VOTED],
-  [
-    'those voters have fast quorums',
-    { voters: FOUR, profile: { hasFastBallots: true } },
-    FOUR_VOTED,
-  ],
+  ['those voters have fast quorums', { voters: FOUR, hello: { profiles: ['fast'] } }, FOUR_VOTED],
   ['all nodes voted', { voters: NODES }, undefined],
   ['the search made few runs', { runCount: 3 }, undefined],
   ['the roles are declared', { hello: { nodeRoles: {} } }, undefined],
@@ -35,11 +31,13 @@ test.each([
   ],
   ['a violation, and no votes are reported', { voters: [] }, undefined],
 ])('the advice on roles if %s', (_, fields, sign) => {
-  const { voters, learners, runCount, failureKind, hello, profile } = { ...USUAL, ...fields };
+  const { voters, learners, runCount, failureKind, hello } = { ...USUAL, ...fields };
   const statistics = { voters: new Set(voters), learners: new Set(learners), runCount };
   const advice = adviseUndeclaredRoles(
-    { hosts: { hello }, statistics } as unknown as ClusterHarness,
-    { failureKind, run: { cluster: { nodes: NODES, profile } } } as unknown as ReportedFailure,
+    hello as HelloAnswer,
+    statistics as RunStatistics,
+    failureKind as FailureKind,
+    NODES,
   );
   expect(advice && /but (.*?)\. .*"nodeRoles"/.exec(advice)?.[1]).toBe(sign);
 });

@@ -9,13 +9,11 @@ import { isStore } from '../declarations/store.js';
 import { LIVENESS_PROPERTIES } from '../liveness/properties.js';
 import { type ProbeTopic, PROBE_TOPICS } from '../options/start-allowance.js';
 import type { ClusterCoverage } from '../progress/coverage.js';
-import { delegateTo } from '../run/hosts.js';
-import { listUntestedParts } from '../simulation/parts/parts.js';
 import { countOutages } from './assessment.js';
 import { listUncheckedReads, listUncheckedValues } from './event-advice.js';
+import type { SuiteFacts } from './facts.js';
 import { wasCutShort } from './gaps.js';
 import { nameFaults } from './machine-faults.js';
-import type { ClusterSuiteResults } from './suite-results.js';
 import { listUnjudgedChecks } from './unjudged-checks.js';
 
 /** Event kinds that must be reported completely for all rules to be checked. */
@@ -30,10 +28,9 @@ const describeUnfinishedProbe = (topic: ProbeTopic): string =>
 export const listUnfinishedProbes = (notChecked: readonly string[]): string[] =>
   PROBE_TOPICS.map(describeUnfinishedProbe).filter((text) => notChecked.includes(text));
 
-export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
-  const { harness, replayed, coverage } = results;
+export function listUnchecked(suite: SuiteFacts): string[] {
+  const { hello, statistics, reached, replayed, coverage } = suite;
   const { testedValues = [], refusals = [] } = coverage.values ?? {};
-  const { hello } = harness.hosts;
   const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
     (kind) => hello.complete?.includes(kind) !== true,
   );
@@ -41,14 +38,10 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
   return [
     ...terms.listUntestedRoles('cluster'),
     FIXED_LIMITS.otherSchedules,
-    harness.canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
+    suite.canCrash ? FIXED_LIMITS.damagedDisks : terms.untestedRestarts,
     ...terms.listUntestedKills(),
     ...(hello.caps?.sockets === true ? listUntestedInProgram(reached) : []),
-    ...listUntestedParts(
-      { ...delegateTo(harness.hosts), canCrash: harness.canCrash },
-      reached,
-      replayed === undefined,
-    ),
+    ...suite.untestedParts,
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
     ...(incompleteKinds.length > 0 && !hello.outcomesOnly && !isStore(hello)
       ? [
@@ -66,26 +59,26 @@ export function listUnchecked(results: ClusterSuiteResults, reached: ClusterCove
       ? ['clocks that jump, change their rate or stand still while a node is down']
       : []),
     ...listUncheckedValues(hello),
-    ...(harness.statistics.commandlessEntryCount > 0
+    ...(statistics.commandlessEntryCount > 0
       ? [
-          `the commands of ${count(harness.statistics.commandlessEntryCount)} entries that show no request ` +
+          `the commands of ${count(statistics.commandlessEntryCount)} entries that show no request ` +
             '(list the requests of each entry in "ops")',
         ]
       : []),
-    ...[...harness.statistics.unjudgedEvents.values()]
+    ...[...statistics.unjudgedEvents.values()]
       .map(({ eventKind, reason }) => describeUnjudgedEvents(eventKind, reason))
       .sort(),
     ...listUncheckedReads(hello, reached),
-    ...listUncheckedLiveness(results),
+    ...listUncheckedLiveness(suite),
     ...(driveProfileOf(hello).isSingleDecree ? [] : [LOST_REQUESTS]),
-    ...listUnjudgedChecks(reached, harness.traits.joining !== undefined),
-    ...(replayed?.run.checks?.some(({ kind }) => kind === 'not run')
+    ...listUnjudgedChecks(reached, suite.traits.joining !== undefined),
+    ...(replayed?.hasSkippedCheck
       ? [
           "a liveness check of the schedule (its outage could not be prepared, or the nodes' clocks ran out)",
         ]
       : []),
-    ...[...harness.startAllowance.unfinishedProbes].map(describeUnfinishedProbe),
-    ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
+    ...suite.unfinishedProbes.map(describeUnfinishedProbe),
+    ...(wasCutShort(suite) ? ['the schedules that remained when the time ran out'] : []),
   ];
 }
 
@@ -96,15 +89,15 @@ const listUntestedInProgram = (reached: ClusterCoverage): string[] =>
     reached.isStore ? 'other keys' : '',
   ].filter((text) => text !== '');
 
-function listUncheckedLiveness(results: ClusterSuiteResults): string[] {
-  const { hosts, traits, options, reached } = results.harness;
-  const isReplay = results.replayed !== undefined;
-  const hasReplicas = !isReplay && options.quietSteps > 0 && driveProfileOf(hosts.hello).hasSlots;
-  const excuse = hosts.caps.catchUp === false ? 'declared' : 'observed';
+function listUncheckedLiveness(suite: SuiteFacts): string[] {
+  const { hello, traits, options, reached } = suite;
+  const isReplay = suite.replayed !== undefined;
+  const hasReplicas = !isReplay && options.quietSteps > 0 && driveProfileOf(hello).hasSlots;
+  const excuse = hello.caps?.catchUp === false ? 'declared' : 'observed';
   const facts = {
     hasChecks: isReplay || reached.livenessChecks > 0,
-    hasOutages: countOutages(results) > 0,
-    terms: new Terms(hosts.hello),
+    hasOutages: countOutages(suite) > 0,
+    terms: new Terms(hello),
     excusesReplicas: hasReplicas && !traits.catchesUp ? excuse : undefined,
   } as const;
   return LIVENESS_PROPERTIES.flatMap(({ untested }) => untested(facts) || []);

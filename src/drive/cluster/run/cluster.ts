@@ -1,11 +1,6 @@
 /**
  * A cluster under test: real nodes, with paxcheck acting as their network, clock and clients. Every
  * step is one action of a schedule.
- *
- * This folder runs one schedule on nodes that hosts.ts starts. in-flight.ts and
- * timers.ts hold their pending inputs, trace-recorder.ts
- * records their events and checks them, liveness/phase.ts tests that they can still decide, and
- * harness.ts creates the runs.
  */
 
 import { isSameJson } from '../../../base/objects.js';
@@ -75,6 +70,16 @@ interface FaultHooks {
  */
 export type TcpView = 'segments' | 'writes' | 'calls';
 
+interface ClusterSettings {
+  /** See `ClusterHarness.sortsOutput`. */
+  readonly sortsOutput: boolean;
+  readonly canCrash: boolean;
+  /** See `placeOfCrash`. */
+  readonly followsSavedRun: boolean;
+  /** Is told of each uncaught exception of a program once it has started, and may throw to end the run. */
+  readonly onUncaught: (uncaught: Uncaught) => void;
+}
+
 type MessageActionKind = 'deliver' | 'drop' | 'duplicate';
 
 /** Exceeding this limit is an adapter error. */
@@ -91,12 +96,11 @@ export class DrivenCluster {
   isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
   /** The nodes that hold their requests because they are still starting, each with its host's advice. */
   readonly unready = new Map<string, string>();
-  /** Is told of each uncaught exception of a program, and may throw to end the run. */
-  onUncaught: ((uncaught: Uncaught) => void) | undefined;
-  canCrash: boolean;
-  /** See `placeOfCrash`. */
-  followsSavedRun = false;
-  /** Set for programs on sockets. */
+  onUncaught: ClusterSettings['onUncaught'];
+  readonly sortsOutput: boolean;
+  readonly canCrash: boolean;
+  private readonly followsSavedRun: boolean;
+  /** Set for programs on sockets. A simulated run may choose another view. */
   tcpView: TcpView | undefined;
   /** The events so far. After a crash within a step, they are checked only by `settle`. */
   recorder: TraceRecorder;
@@ -156,11 +160,14 @@ export class DrivenCluster {
     /** Whatever repeats or continues this run must start from it. */
     readonly setup: RunSetup,
     private readonly literalRecorder: TraceRecorder,
-    /** See `ClusterHarness.sortsOutput`. */
-    readonly sortsOutput: boolean,
+    settings: ClusterSettings,
   ) {
     this.recorder = literalRecorder;
-    this.canCrash = hosts.canCrash;
+    this.onUncaught = settings.onUncaught;
+    this.sortsOutput = settings.sortsOutput;
+    this.canCrash = settings.canCrash;
+    this.followsSavedRun = settings.followsSavedRun;
+    if (hosts.caps.sockets === true) this.tcpView = 'writes';
     this.settings = new AskedSettings(setup, hosts.knownChoices);
     this.profile = driveProfileOf(hosts.hello);
     this.cutSteps = new CutSteps(literalRecorder, this.profile.adoptsWholeLog);
@@ -204,12 +211,13 @@ export class DrivenCluster {
 
   /** Afterwards the run looks as if the nodes had just started, in the state that they have reached. */
   private async startCalmly(ms: number): Promise<void> {
-    const { performedActions, rawAnswers, nodes } = this;
+    const { performedActions, rawAnswers, nodes, onUncaught } = this;
     this.onUncaught = (uncaught) => {
       throw uncaughtError(uncaught);
     };
     const forgetStep = (): void => void performedActions.pop();
     await runWithoutRequests(this, ms, {}, forgetStep).finally(forgetStep);
+    this.onUncaught = onUncaught;
     this.readingsByStep.clear();
     rawAnswers.length = nodes.length;
     for (const [index, node] of nodes.entries()) {
@@ -706,7 +714,7 @@ export class DrivenCluster {
     if ('settings' in answer) this.settings.note(node, answer.settings);
     if ('uncaught' in answer) {
       const command = action.do === 'restart' ? 'init' : action.do;
-      this.onUncaught?.({ node, command, message: answer.uncaught });
+      this.onUncaught({ node, command, message: answer.uncaught });
     }
     const effects = (points ? { ...answer, syncs: points } : answer) as StepAnswer;
     const planned = cutOf(action);

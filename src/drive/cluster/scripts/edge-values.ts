@@ -4,12 +4,12 @@
  * other schedules use letters as values.
  */
 
+import type { Schedule } from '../../../schedule/schedule.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import { clientValueAt } from '../options/options.js';
 import { isAssertion } from '../recording/node-failure.js';
-import { NodeFailure } from '../report/node-failure.js';
 import { ALL_WAVES } from '../simulation/policies/waves.js';
 import { handoverGroupsOf, runHandover, supportsHandovers } from './handovers.js';
 
@@ -61,22 +61,8 @@ export async function* valueAdoptionRuns(
   }
 }
 
-/** Says how to refuse an edge-case value, if the failure needs one. */
-export function withValueAdvice(failure: NodeFailure, harness: ClusterHarness): NodeFailure {
-  const { schedule, shrinking, report } = failure;
-  const value = edgeValuesFor(harness).find((edgeValue) =>
-    schedule.actions.some((action) => action.do === 'propose' && action.value === edgeValue),
+/** Returns the edge-case value that the schedule proposes, if any. */
+export const findEdgeValue = (harness: ClusterHarness, { actions }: Schedule): unknown =>
+  edgeValuesFor(harness).find((value) =>
+    actions.some((action) => action.do === 'propose' && action.value === value),
   );
-  if (value === undefined) return failure;
-  const advice =
-    `If your design does not support the value ${JSON.stringify(value)}, refuse it in propose, ` +
-    'or declare "values": {"kind": "word"}.';
-  const advised = new NodeFailure(
-    failure,
-    schedule,
-    shrinking,
-    report && { ...report, next: [...report.next, advice] },
-  );
-  advised.hint += ` ${advice}`;
-  return advised;
-}

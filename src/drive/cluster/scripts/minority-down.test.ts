@@ -103,8 +103,8 @@ test.each([
 });
 
 test('an interim report can count the runs since its last finding', { tags: 'long' }, async () => {
-  let refresh: (() => ClusterReport) | undefined;
+  let refresh: ((signal: string) => ClusterReport) | undefined;
   const stuck: NodeModule = { createNode: () => ({ propose: () => ({}), deliver: () => ({}) }) };
   await drive(stuck, { nodes: 3, onFindings: (_, given) => (refresh ??= given) });
-  expect(refresh?.().bounds.random?.runs).toBe(5);
+  expect(refresh?.('SIGINT').bounds.random?.runs).toBe(5);
 });

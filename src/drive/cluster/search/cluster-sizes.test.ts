@@ -3,7 +3,7 @@ import { fastNode } from '../../../../conformance/subjects/fast/node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
-import { NodeFailure } from '../report/node-failure.js';
+import { NodeFailure } from '../node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';

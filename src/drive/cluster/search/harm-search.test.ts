@@ -6,10 +6,11 @@ import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../drive.js';
 import type { ClusterOptions } from '../options/options.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { composeClusterReport } from '../report/report.js';
+import { reportOnFailures } from '../testing/reports.js';
 import { judgeFailure } from '../triage/failures.js';
+import { isUnconfirmed } from '../triage/harm.js';
 import { FailureTriage } from '../triage/triage.js';
-import { isUnconfirmed, searchForHarm } from './harm-search.js';
+import { searchForHarm } from './harm-search.js';
 
 const promise = (ballot: number): NodeEvent => ({ kind: 'promise', ballot, votes: [] });
 const vote = (ballot: number, value: string): NodeEvent => ({ kind: 'accepted', ballot, value });
@@ -63,8 +64,7 @@ async function confirm(cause: Action | null, options: Partial<ClusterOptions> = 
   const run = cause === null ? undefined : await runOf(cause, ...idle, request('disagrees'));
   const { runCount } = harness.statistics;
   await triage.confirmHarm(() => Promise.resolve({ harmlessRuns: 7, run }));
-  const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
-  const report = composeClusterReport({ harness, coverage, failures: triage.reportedFailures });
+  const report = reportOnFailures(harness, triage.reportedFailures);
   return { report, isStoredAtOnce: runCountsAtChange.includes(runCount) };
 }
 

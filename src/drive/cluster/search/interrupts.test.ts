@@ -4,15 +4,15 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import type { NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
 import { describeHarm } from '../report/failure-text.js';
-import { buildFinding } from '../report/finding.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
+import { buildFinding } from '../triage/build-finding.js';
 import { withShorterRun } from '../triage/failure-shrinker.js';
 import { judgeFailure } from '../triage/failures.js';
 
 /** Returns the report that a signal would give once the progress line matches `stage`. */
 async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClusterOptions = {}) {
-  let refresh: () => ClusterReport;
+  let refresh: (signal: string) => ClusterReport;
   let report: ClusterReport | undefined;
   const search = driveClusterModule(module, 'node', {
     schedules: 2,
@@ -22,7 +22,7 @@ async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClus
     onFindings: (_, given) => (refresh = given),
     progress(text) {
       if (!stage.test(text)) return;
-      report = refresh();
+      report = refresh('SIGINT');
       throw new Error('interrupted');
     },
   });
@@ -39,7 +39,7 @@ test.each([
   async (stage, simulatedRuns) =>
     expect(await interruptAt(stage, nodeModule('right'))).toMatchObject({
       verdict: 'inconclusive',
-      summary: 'no violations so far',
+      summary: 'no violations so far; the test was interrupted by SIGINT',
       reached: { simulatedRuns },
     }),
 );
@@ -107,7 +107,9 @@ test('a failure in the probe of four nodes is kept, and claims no number of runs
     createNode: (init) =>
       init.nodes.length === 4 ? { propose: fail, deliver: fail } : right.createNode(init),
   });
-  expect(describeClusterReport(report)[0]).toMatch(/4-node cluster .*four nodes$/);
+  expect(describeClusterReport(report)[0]).toMatch(
+    /4-node cluster .*four nodes; the test was interrupted by SIGINT$/,
+  );
 });
 
 test('a failure is named before it is shrunk', async () => {

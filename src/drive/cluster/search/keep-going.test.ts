@@ -1,11 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
-import { withFindingsOf } from '../report/combine.js';
+import type { NodeFailure } from '../node-failure.js';
 import type { ClusterFinding } from '../report/finding.js';
-import type { NodeFailure } from '../report/node-failure.js';
 import { describeClusterReport } from '../report/report-text.js';
+import { reportOnSuite, reportOnTwoSuites } from '../testing/reports.js';
+import { runClusterSuite } from './search.js';
 
 type Bug = 'restart' | 'commit' | 'catch-up' | 'throws' | 'invalid-event';
 
@@ -65,6 +67,11 @@ const STUCK: NodeModule = {
 
 const drive = (module: NodeModule, options: DriveClusterOptions) =>
   driveClusterModule(module, 'log', { nodes: 2, schedules: 10, runs: 40, ...options });
+
+async function suiteOf(module: NodeModule, options: DriveClusterOptions) {
+  const { hosts, disks } = await createHarnessOf(2, module);
+  return runClusterSuite(hosts, disks, { nodes: 2, schedules: 10, keepGoing: true, ...options });
+}
 
 const failureOf = (module: NodeModule, options: DriveClusterOptions = {}) =>
   drive(module, options).catch((error: unknown) => error) as Promise<NodeFailure>;
@@ -282,20 +289,24 @@ describe("Fast Paxos's suite with one more node", () => {
     'does not blame too little evidence for a finding of unknown impact',
     { tags: 'long' },
     async () => {
-      const thin = await drive(logWith(), { runs: 0, schedules: 1 });
-      const extra = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
-      const report = { ...thin, verdict: 'inconclusive', tooLittleEvidence: true } as const;
-      const combined = withFindingsOf(extra, report, false);
+      const short = await suiteOf(logWith(), { runs: 0, schedules: 1 });
+      const thin = { ...short, reached: { ...short.reached, evidenceRuns: 0 } };
+      expect(reportOnSuite(thin).tooLittleEvidence).toBe(true);
+      const combined = reportOnTwoSuites(thin, await suiteOf(logWith('restart'), { runs: 5 }));
       expect(combined.tooLittleEvidence).toBeUndefined();
       expect(combined.summary).toContain('corrupt journal');
     },
   );
 
   test('tells assertions at the same input apart', { tags: 'long' }, async () => {
-    const report = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
-    const failing = (got: string) => ({ ...report, findings: [{ ...report.findings[0]!, got }] });
+    const suite = await suiteOf(logWith('restart'), { runs: 5 });
+    const [failure] = suite.failures;
+    const failing = (got: string) => ({
+      ...suite,
+      failures: [{ ...failure!, finding: { ...failure!.finding!, got } }],
+    });
     const countWith = (got: string) =>
-      withFindingsOf(failing(got), failing('slot 1 is empty'), false).findings.length;
+      reportOnTwoSuites(failing('slot 1 is empty'), failing(got)).findings.length;
     expect(countWith('slot 2 is empty')).toBe(1);
     expect(countWith('no ballot')).toBe(2);
   });

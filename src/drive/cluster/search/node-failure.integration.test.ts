@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterCommand, driveClusterModule } from '../drive.js';
-import type { NodeFailure } from '../report/node-failure.js';
+import type { NodeFailure } from '../node-failure.js';
 
 const OPTIONS = { nodes: 2, schedules: 0, runs: 5, shrinkSeconds: Infinity };
 

@@ -4,7 +4,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
-import type { NodeFailure } from '../report/node-failure.js';
+import type { NodeFailure } from '../node-failure.js';
 
 const SMALL_BUDGET = { schedules: 1, runs: 0, shrinkRuns: 5, actions: 40, quietSteps: 0 };
 

@@ -17,6 +17,7 @@ import {
 import { openHosts } from '../run/hosts.js';
 import type { RunKind } from '../simulation/run-id.js';
 import { expectPinnedBug } from '../testing/pinned-bugs.js';
+import { reportOnSuite } from '../testing/reports.js';
 import { runClusterSuite } from './search.js';
 
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
@@ -96,7 +97,9 @@ describe('register clusters', () => {
       ['n1', 'n2', 'n3'],
       () => new RestrictedNodes(registerModule(), 'register'),
     );
-    expect(await runClusterSuite(hosts, createNameOnlyDisks(), SMALL_BOUNDS)).toMatchObject({
+    expect(
+      await runClusterSuite(hosts, createNameOnlyDisks(), SMALL_BOUNDS).then(reportOnSuite),
+    ).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });

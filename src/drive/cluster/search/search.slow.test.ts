@@ -11,8 +11,8 @@ import type { Schedule } from '../../../schedule/schedule.js';
 import { storedSchedule } from '../../../testing/stored-schedule.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { type DriveClusterOptions, driveClusterModule } from '../drive.js';
+import type { NodeFailure } from '../node-failure.js';
 import { MAX_EVENTS_PER_RUN } from '../recording/trace-recorder.js';
-import type { NodeFailure } from '../report/node-failure.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
@@ -23,6 +23,7 @@ import {
   findSchedule,
   searchForVerdict,
 } from '../testing/pinned-bugs.js';
+import { reportOnSuite } from '../testing/reports.js';
 import { runClusterSuite } from './search.js';
 
 const driveNodes = (
@@ -51,7 +52,12 @@ async function expectShrunkRun(
     const { hosts, disks } = await createHarnessOf(nodes, nodeModule(bug));
     const options = { nodes, seed, schedules: 0, runs: 0, shrinkRuns: 400, firstRun: actions };
     const { progress, isLate } = withoutSearchForHarm();
-    const report = await runClusterSuite(hosts, disks, { ...options, isLate: isLate! }, progress);
+    const report = await runClusterSuite(
+      hosts,
+      disks,
+      { ...options, isLate: isLate! },
+      progress,
+    ).then(reportOnSuite);
     check(report);
     expect(report.findings[0]!.actions.length).toBeLessThan(actions.length);
   }

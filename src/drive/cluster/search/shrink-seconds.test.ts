@@ -7,7 +7,7 @@ import { driveClusterModule } from '../drive.js';
 import type { ClusterOptions } from '../options/options.js';
 import { ShrinkTime } from '../options/shrink-time.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { composeClusterReport } from '../report/report.js';
+import { reportOnFailures } from '../testing/reports.js';
 import { findingIdOf } from '../triage/failures.js';
 import { FailureTriage } from '../triage/triage.js';
 import { searchForHarm } from './harm-search.js';
@@ -90,8 +90,7 @@ test('shrinking and the search for harm share the time of an unsafe verdict', as
 
 test('the report names the limit that has ended the search for harm', async () => {
   const { harness, triage } = await examine([['breaks-promise']], {}, 0);
-  const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
-  const report = composeClusterReport({ harness, coverage, failures: triage.reportedFailures });
+  const report = reportOnFailures(harness, triage.reportedFailures);
   expect(describeClusterReport(report).join('\n')).toMatch(
     /Not confirmed.*\s+The search for harm stopped .* raise --shrink-seconds/,
   );

@@ -4,6 +4,7 @@ import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import type { LivenessProperty } from '../liveness/property.js';
 import { addLimitsOfCheck } from '../progress/statistics.js';
+import type { SuspectedStalls } from '../report/facts.js';
 import { hasEarlyFaults } from '../run/calm-start.js';
 
 interface Suspect {
@@ -12,13 +13,6 @@ interface Suspect {
   readonly rank: number;
   readonly setup: RunSetup;
   readonly simulatedRun: number | undefined;
-}
-
-/** The number of unconfirmed stalls, and the first of them. */
-export interface SuspectedStalls {
-  readonly runs: number;
-  readonly schedule: Schedule;
-  readonly simulatedRun?: number;
 }
 
 /** Bounds the memory of a very long search. */

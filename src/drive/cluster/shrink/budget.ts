@@ -2,6 +2,7 @@
 
 import type { ClusterRun } from '../harness/harness.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options/options.js';
+import type { ShrinkLimit } from '../report/finding.js';
 import type { NodeHosts } from '../run/hosts.js';
 
 /** The work that each of `--shrink-runs` adds. A limit below the default bounds only the runs. */
@@ -19,8 +20,6 @@ export function workOf({ cluster, error }: ClusterRun, { caps }: NodeHosts): num
 
 /** Shrinking for the report ends at this share of the time limit, so that later tests still run. */
 const SHRINKING_TIME_SHARE = 0.95;
-
-export type ShrinkLimit = 'shrink-seconds' | 'shrink-runs' | 'max-seconds';
 
 export interface ShrinkBudget {
   /** Counts a trial run, or returns false if there may be no more after this much work. */

@@ -22,8 +22,9 @@ import {
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import type { StopCondition } from '../recording/trace-recorder.js';
+import type { Shrinking } from '../report/finding.js';
 import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
-import { type ShrinkBudget, type ShrinkLimit, workOf } from './budget.js';
+import { type ShrinkBudget, workOf } from './budget.js';
 import { CutChooser, lastDeadEnds, listRepeats, listWholes } from './cuts.js';
 import { Forecast, keyOfPlan } from './forecast.js';
 import { faultsAt, listMilderPlans } from './milder-faults.js';
@@ -41,15 +42,6 @@ export interface ShrinkTarget {
   readonly findingOf: (run: ClusterRun) => Finding | undefined;
   /** True if the failure has no finding, and lies in the run's last action. */
   readonly isAtLastAction?: boolean;
-}
-
-/** How a failing run was shrunk. */
-export interface Shrinking {
-  readonly originalActions: number;
-  /** The number of shorter schedules that were tried. */
-  readonly runs: number;
-  /** The option whose limit ended shrinking early, or else a node's failure or a signal. */
-  readonly stoppedBy?: ShrinkLimit | 'error' | 'interrupt';
 }
 
 export interface ShrinkResult {

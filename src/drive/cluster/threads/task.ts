@@ -5,9 +5,10 @@ import type { RunSetup, Schedule } from '../../../schedule/schedule.js';
 import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { DriverOptions } from '../../adapter/driver.js';
 import type { JudgedHello } from '../declarations/outcomes.js';
-import type { ClusterHarness, NodeTraits } from '../harness/harness.js';
+import type { ClusterHarness } from '../harness/harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options/options.js';
 import type { RunStatistics } from '../progress/statistics.js';
+import type { NodeTraits } from '../run/traits.js';
 import { chooseMix, runNumberOf } from '../simulation/mix.js';
 
 export interface ModuleFile {
@@ -16,13 +17,13 @@ export interface ModuleFile {
   readonly loader?: string | undefined;
 }
 
+export interface CommandSubject {
+  readonly command: readonly string[];
+  readonly limits: Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'>;
+}
+
 /** Tells a worker how to start nodes of its own. */
-export type WorkerSubject =
-  | { readonly file: ModuleFile; readonly name: string }
-  | {
-      readonly command: readonly string[];
-      readonly limits: Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'>;
-    };
+export type WorkerSubject = CommandSubject | { readonly file: ModuleFile; readonly name: string };
 
 export interface WorkerTask {
   readonly subject: WorkerSubject;

@@ -7,21 +7,10 @@ import { canonicalJson } from '../../../trace/wire/values.js';
 import type { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import { ASSERTION, signatureOf } from '../recording/node-failure.js';
-import type { SystematicResult } from '../search/systematic.js';
+import type { FailureKind } from '../report/facts.js';
+import type { Shrinking } from '../report/finding.js';
 import type { ShrinkBudget } from '../shrink/budget.js';
-import {
-  type Shrinking,
-  type ShrinkResult,
-  type ShrinkTarget,
-  shrinkSchedule,
-} from '../shrink/shrink.js';
-
-/**
- * The kinds of failure, most severe first. `consensus` means that the run itself violates agreement
- * or validity, `safety` that it violates a rule that agreement may depend on, and `error` that a
- * node or its adapter fails.
- */
-type FailureKind = 'consensus' | 'safety' | 'error' | 'stuck' | 'deviation';
+import { type ShrinkResult, type ShrinkTarget, shrinkSchedule } from '../shrink/shrink.js';
 
 export interface Failure {
   readonly failureKind: FailureKind;
@@ -57,29 +46,6 @@ export interface JudgedFailure extends Failure {
 export interface ReportedFailure extends JudgedFailure {
   /** How a second run of the same schedule differed, or null if it did not. */
   readonly rerunDifference: string | null;
-}
-
-export interface SearchCoverage {
-  readonly systematicResult: SystematicResult | null;
-  /** The number of scripted handovers (handovers.ts), or null if they were skipped. */
-  readonly handoverRuns: number | null;
-  /** The number of random runs, or null if the random search was skipped. */
-  readonly randomRuns: number | null;
-  /** The number of liveness checks with a minority down (minority-down.ts). */
-  readonly minorityDownRuns?: number;
-  readonly values?: EdgeValueCoverage;
-  /** The failure of a node or its adapter that ended the test. */
-  readonly endedBy?: DriverError | undefined;
-  /** True if the time limit ended the systematic search or the simulation early. */
-  readonly wasCutShort?: boolean;
-  /** Set if the test has not ended. */
-  readonly isUnderWay?: true;
-}
-
-/** The edge-case values that were tested, and those that a node refused, with its reason. */
-export interface EdgeValueCoverage {
-  readonly testedValues: readonly unknown[];
-  readonly refusals: ReadonlyMap<unknown, string>;
 }
 
 export function classifyFailure({

@@ -11,7 +11,9 @@ import { stringifyExactJson } from '../../../base/exact-json.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { showsProtocol } from '../declarations/outcomes.js';
 import type { ClusterRun } from '../harness/harness.js';
+import type { ReportedFailure } from './failures.js';
 
 /** A slip in reporting can violate `validity` and `applied-in-order`, so they are not among them. */
 const RULES_ON_OUTCOMES = new Set([
@@ -99,3 +101,17 @@ function findConflictingDecision(
   }
   return undefined;
 }
+
+export interface HarmSearch {
+  /** The runs that reached their end without harm. */
+  readonly harmlessRuns: number;
+  /** A run with harm, checked with all rules. */
+  readonly run?: ClusterRun | undefined;
+}
+
+/** Returns true if the verdict on this failure rests on reported ballots or votes alone. */
+export const isUnconfirmed = ({ failureKind, run, rerunDifference }: ReportedFailure): boolean =>
+  (failureKind === 'safety' || failureKind === 'consensus') &&
+  rerunDifference === null &&
+  findHarm(run) === undefined &&
+  showsProtocol(run.cluster.recorder.events);

@@ -13,9 +13,10 @@ import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS } from '../options/options.js';
 import { ShrinkTime } from '../options/shrink-time.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { type ClusterReport, composeClusterReport } from '../report/report.js';
+import type { ClusterReport } from '../report/report.js';
 import { openHosts } from '../run/hosts.js';
 import { createPlainNetwork } from '../scripts/plain-network.js';
+import { reportOnFailures } from '../testing/reports.js';
 import { FailureTriage } from './triage.js';
 
 interface Habits {
@@ -77,10 +78,7 @@ function examineRun(
     const triage = new FailureTriage(harness, progress);
     await triage.examine(await perform(harness), RUN_NUMBER);
     await triage.reportMilderFailures();
-    return composeClusterReport({
-      harness,
-      coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
-      failures: triage.reportedFailures,
+    return reportOnFailures(harness, triage.reportedFailures, {
       nondeterminism: triage.nondeterminism,
     });
   });

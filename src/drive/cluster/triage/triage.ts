@@ -14,7 +14,6 @@ import { isAssertion } from '../recording/node-failure.js';
 import { type RunToUncaught, signatureOfUncaught, uncaughtError } from '../recording/uncaught.js';
 import { hidesProgress } from '../report/event-advice.js';
 import type { DrivenCluster } from '../run/cluster.js';
-import { type HarmSearch, isUnconfirmed } from '../search/harm-search.js';
 import { DeterminismCheck } from './determinism.js';
 import { identityOf, listFailures, originOf } from './distinct-failures.js';
 import { FailureShrinker, withShortRun, withShorterRun } from './failure-shrinker.js';
@@ -28,7 +27,7 @@ import {
   isUnsafe,
   judgeFailure,
 } from './failures.js';
-import { findHarm } from './harm.js';
+import { type HarmSearch, findHarm, isUnconfirmed } from './harm.js';
 import { ViolationJudge } from './violation-judge.js';
 
 /** More groups than this mean that messages or assertions differ by their data alone. */
@@ -360,7 +359,7 @@ export class FailureTriage {
     } else if (
       earlier === undefined &&
       (failure.failureKind === 'stuck'
-        ? !hidesProgress(this.harness)
+        ? !hidesProgress(this.harness.hosts.hello, this.harness.statistics)
         : keepGoing || isSevere(failure))
     )
       notify?.(announce(failure));

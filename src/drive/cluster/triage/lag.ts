@@ -4,7 +4,7 @@ import { count } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NodeAction } from '../../../schedule/schedule.js';
 import type { Laggard } from '../progress/replica-positions.js';
-import { triggerOf } from '../triage/distinct-failures.js';
+import { triggerOf } from './distinct-failures.js';
 
 const MAX_REPEATED_MESSAGES = 6;
 
