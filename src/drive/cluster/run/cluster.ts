@@ -3,6 +3,7 @@
  * step is one action of a schedule.
  */
 
+import assert from 'node:assert/strict';
 import { isSameJson } from '../../../base/objects.js';
 import { type PowerLoss, faultsOf, lossOf, withFaults } from '../../../schedule/machine-faults.js';
 import {
@@ -206,6 +207,7 @@ export class DrivenCluster {
     // Nodes that fail before any input may not support this cluster's size.
     if (failure !== undefined) throw failure;
     if (this.setup.calmMs) await this.startCalmly(this.setup.calmMs);
+    assert(this.performedActions.length === 0, 'The start is no part of the schedule');
     this.startEventCount = this.recorder.events.length;
   }
 
@@ -574,6 +576,7 @@ export class DrivenCluster {
   }
 
   private async crash(node: string, step: number, beforeSync?: number): Promise<boolean> {
+    assert(!this.crashedNodes.has(node), 'Only a running node can crash');
     if (this.hosts.caps.state === true) this.stateAtCrash.set(node, await this.stateOf(node));
     const afterStep = this.placeOfCrash(node, step);
     if (this.machines === undefined)
@@ -621,6 +624,7 @@ export class DrivenCluster {
   }
 
   private async restart(node: string, step: number): Promise<boolean> {
+    assert(this.timersAt(node).length === 0, 'No timer survives a crash');
     const answer = await this.hosts.init(this.nextInit(node));
     const hasReportedRestart =
       'ok' in answer && 'events' in answer && answer.events[0]?.kind === 'restart';
@@ -667,6 +671,7 @@ export class DrivenCluster {
   }
 
   private sendInput(node: string, input: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
+    assert(!this.crashedNodes.has(node), 'A crashed node gets no input');
     const faults = this.machines && input.command !== 'operate' && this.askForFaults();
     return this.hosts.callNode(node, this.stamp(node, faults ? { ...input, faults } : input));
   }

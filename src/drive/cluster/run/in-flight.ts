@@ -3,6 +3,7 @@
  * step looks at one link only. in-flight.test.ts compares it with a single list.
  */
 
+import assert from 'node:assert/strict';
 import { isSameJson } from '../../../base/objects.js';
 import type { Envelope } from '../../../schedule/schedule.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -42,6 +43,13 @@ class MessageWithLazyKey implements QueuedMessage {
   get key(): string {
     return (this.cachedKey ??= `${this.from}>${this.to} ${canonicalJson(this.message)}`);
   }
+}
+
+/** Returns the message's index in the queue of its link. */
+function positionOf(inFlight: InFlightMessage): number {
+  const index = (inFlight as QueuedMessage).queue.indexOf(inFlight as QueuedMessage);
+  assert(index >= 0, 'The message is no longer in flight');
+  return index;
 }
 
 export class InFlight {
@@ -130,16 +138,15 @@ export class InFlight {
     const { from, to, message, rank, queue } = original as QueuedMessage;
     if (!this.isFifo) return this.send(from, to, message)!;
     const copy = new MessageWithLazyKey(from, to, message, rank, queue);
-    queue.splice(queue.indexOf(original as QueuedMessage) + 1, 0, copy);
+    queue.splice(positionOf(original) + 1, 0, copy);
     this.resize(1);
     return copy;
   }
 
-  /** Removes a message, which must be in flight. */
   remove(inFlight: InFlightMessage): void {
     const { queue } = inFlight as QueuedMessage;
     // `splice` would allocate its result.
-    for (let index = queue.indexOf(inFlight as QueuedMessage) + 1; index < queue.length; index++)
+    for (let index = positionOf(inFlight) + 1; index < queue.length; index++)
       queue[index - 1] = queue[index]!;
     queue.pop();
     this.resize(-1);
@@ -149,7 +156,7 @@ export class InFlight {
   postpone(inFlight: InFlightMessage): void {
     const queued = inFlight as QueuedMessage;
     const { queue } = queued;
-    if (!this.isFifo) queue.push(...queue.splice(queue.indexOf(queued), 1));
+    if (!this.isFifo) queue.push(...queue.splice(positionOf(queued), 1));
     for (const moved of this.isFifo ? queue : [queued]) moved.rank = this.nextRank++;
     this.cachedList = undefined;
   }

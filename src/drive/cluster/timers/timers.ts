@@ -1,5 +1,6 @@
 /** The timers that the running nodes of a cluster have set. */
 
+import assert from 'node:assert/strict';
 import type { NodeTimer } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DriftingClocks } from '../declarations/drifting-clocks.js';
@@ -152,6 +153,7 @@ export class Timers {
     if (this.clocks === undefined && this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return input;
     const previousMs = this.readingsMs.get(node)!;
     const readingMs = this.takeReading(node);
+    assert(readingMs >= previousMs, 'A clock never runs backwards');
     this.readingsMs.set(node, readingMs);
     return { ...input, elapsed: readingMs - previousMs };
   }
