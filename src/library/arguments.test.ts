@@ -165,7 +165,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => drive.driveCluster({ createNode: () => ({}) as never }, { run: 1_204_000_000_038 }),
-    'driveCluster: options.run: expected a run number of this release, got 1204000000038 (A run number holds only',
+    'driveCluster: options.run: expected a run id of this release, got 1204000000038 (A run id holds only',
   ],
   [
     () => drive.describeDrive({} as never),

@@ -139,7 +139,7 @@ const runNumberValidator: Validator = (run) => {
   const hint = adviseOnRunNumber(run as number);
   return hint === undefined
     ? null
-    : { path: '', expected: 'a run number of this release', got: String(run), hint };
+    : { path: '', expected: 'a run id of this release', got: String(run), hint };
 };
 const nodeOptions = strictOptions({
   ...validatorsFromDefaults(CLUSTER_DEFAULTS),

@@ -90,7 +90,7 @@ describe('a known unsafe failure of a cluster', () => {
         { reached: { operations: 1, operationsByKind: { taken: { read: 201 }, completed: {} } } },
         /201 reads, but completed none.*Check that a read/,
       ],
-      ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /run 4.*--threads 1/],
+      ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /id 4.*--threads 1/],
       [
         'an unconfirmed stall',
         { results: { suspectedStalls: { runs: 1 } as SuiteWork['suspectedStalls'] } },

@@ -67,7 +67,7 @@ export interface DriveClusterOptions
   readonly shrinkSeconds?: number | undefined;
   /** A schedule to replay instead of running the suite. */
   readonly replay?: Schedule;
-  /** The number of the only simulated run to perform, as the report of a failure names it. */
+  /** The id of the only simulated run to perform, as the report of a failure names it. */
   readonly run?: number | undefined;
   /** This job's share of the simulated runs. Only the first shard searches systematically. */
   readonly shard?: Shard | undefined;

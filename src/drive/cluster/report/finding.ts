@@ -84,7 +84,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly harm?: Harm;
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
-  /** The number of the simulated run that failed, as `--run` takes it. */
+  /** The id of the simulated run that failed, as `--run` takes it. */
   readonly simulatedRun?: number;
   /** Set if the nodes vary the order of their recipients. Only the schedule then repeats the run. */
   readonly sortsOutput?: true;

@@ -85,7 +85,7 @@ export function listGaps(suite: SuiteFacts): Gap[] {
     coverage.unfinished === 'error' && { reason: ENDED_BY_ERROR },
     unrepeatedRunNumber !== null && {
       reason:
-        `simulated run ${unrepeatedRunNumber} failed in a worker thread but ` +
+        `the run with id ${unrepeatedRunNumber} failed in a worker thread but ` +
         (isLate
           ? 'time ran out before it failed again'
           : 'passed when repeated, so the nodes are not deterministic'),

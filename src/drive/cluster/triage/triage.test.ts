@@ -185,7 +185,7 @@ describe('shrinking', () => {
     { tags: 'long' },
     async () => {
       const report = await examineLongRun(sequencer(), { shrinkRuns: 0 });
-      expect(textOf(report)).toContain('seed 1, simulated run 12');
+      expect(textOf(report)).toContain('seed 1, run id 12');
       expect(textOf(report)).toMatch(/Reproduce: paxcheck drive --role cluster --run 12 /);
       expect(textOf(report)).toContain('200. deliver n1 -> n2');
       expect(textOf(report)).toContain('99. propose "v50"');

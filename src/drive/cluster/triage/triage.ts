@@ -429,7 +429,7 @@ function announce(failure: Failure): string {
     failure.failureKind === 'stuck' || isUncaught(failure) || hasPowerFailure(run.actions)
       ? nameFailure(failure)
       : `failure at ${trigger}`;
-  const place = simulatedRun === undefined ? '' : `, in simulated run ${simulatedRun}`;
+  const place = simulatedRun === undefined ? '' : `, in the run with id ${simulatedRun}`;
   const goal = hasPowerFailure(run.actions) ? ' for a run without a power failure' : '';
   return `${found} [${rule}]${place}; the search continues${goal}`;
 }
