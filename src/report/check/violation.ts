@@ -9,6 +9,7 @@ import { canonicalJson } from '../../trace/wire/values.js';
 import { narrateEvent, originalLogLine, slotSuffix } from '../text/event.js';
 import { explainFormula } from '../text/formula.js';
 import { WRITE_ORDER_HINT } from '../text/rule-guides.js';
+import { describeDifference } from './difference.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
 import { describeWaitChain, formatPlace, formatShortPlace, isMapped } from './places.js';
 
@@ -107,12 +108,17 @@ function omitsVotes(trace: Trace, line: number): boolean {
 function listFacts(
   { unexplained }: CheckResult,
   trace: Trace,
-  { line, rule, expected, got, blocked, because, unresolved }: Finding,
+  finding: Finding,
   verbose: boolean,
 ): ViolationSummary['facts'] {
+  const { line, rule, expected, got, blocked, because, unresolved } = finding;
   const facts: [string, string][] = [
     ['Expected', expected],
     ['Actual', got],
+    ...describeDifference(finding, (cited) => ({
+      event: eventAt(trace, cited),
+      place: formatShortPlace(trace, cited),
+    })),
   ];
   for (const { formula, numbers: details, isTerse } of blocked) {
     if (verbose) facts.push(['Requires', explainFormula(formula)]);

@@ -2,7 +2,7 @@
 
 import { restoreExactNumbers } from '../../../base/exact-json.js';
 import { isSameJson } from '../../../base/objects.js';
-import { truncateText } from '../../../base/truncate-text.js';
+import { excerptDifference } from '../../../base/truncate-text.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import { assertionMessageOf } from '../recording/node-failure.js';
@@ -12,18 +12,14 @@ import { withSortedOutput } from '../run/output-order.js';
 const MAX_RERUN_ACTIONS = 3000;
 
 const MAX_ANSWER_CHARS = 160;
-/** The number of equal characters shown before the first difference between two long answers. */
-const CONTEXT_CHARS = 60;
 
 function describeAnswers(index: number, firstAnswer: unknown, secondAnswer: unknown): string {
-  const first = restoreExactNumbers(canonicalJson(firstAnswer));
-  const second = restoreExactNumbers(canonicalJson(secondAnswer));
-  let equalChars = 0;
-  while (equalChars < first.length && first[equalChars] === second[equalChars]) equalChars++;
-  const start = equalChars < MAX_ANSWER_CHARS - CONTEXT_CHARS ? 0 : equalChars - CONTEXT_CHARS;
-  const excerpt = (json: string): string =>
-    (start > 0 ? '...' : '') + truncateText(json.slice(start), MAX_ANSWER_CHARS);
-  return `answer ${index + 1} was ${excerpt(first)} in the first run and ${excerpt(second)} in the second`;
+  const [first, second] = excerptDifference(
+    restoreExactNumbers(canonicalJson(firstAnswer)),
+    restoreExactNumbers(canonicalJson(secondAnswer)),
+    MAX_ANSWER_CHARS,
+  );
+  return `answer ${index + 1} was ${first} in the first run and ${second} in the second`;
 }
 
 /**
