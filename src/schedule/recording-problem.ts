@@ -51,6 +51,7 @@ export function findRecordingProblem(data: unknown, schedule: Schedule): string 
     out: optional(listOf(objectOf({ to: node, at: optional(text), text: optional(text) }))),
     events: optional(listOf(objectOf({ number: integer, event: objectOf({ kind: text }) }))),
     timers: optional(listOf(objectOf({ id: text }))),
+    setAt: optional(listOf(text)),
     cut: optional(objectOf({ synced: listOf(text), lost: listOf(text), unsentMessages: integer })),
     met: optional(listOf(objectOf({ fault: text, text }))),
     files: optional(text),

@@ -22,7 +22,7 @@ export interface Answer {
   unsupported?: boolean;
   error?: { message: string; hostLimit?: boolean };
   uncaught?: string;
-  lines?: { out?: number; printed?: string; stack: string[] }[];
+  lines?: { out?: number; printed?: string; fired?: true; stack: string[] }[];
   out: { to: string; message: unknown }[];
   events: unknown[];
   timers: { id: string; after?: number }[];

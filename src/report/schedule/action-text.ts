@@ -6,7 +6,9 @@ import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../base/truncate-text.js';
 import { kindOfAction } from '../../schedule/actions.js';
-import type { Envelope, NodeAction } from '../../schedule/schedule.js';
+import type { Envelope } from '../../schedule/schedule.js';
+import { dataOf } from '../../schedule/segment.js';
+import type { NotedAction, NotedEnvelope } from './schedule-history.js';
 
 /** Only bulk data, such as a snapshot, should reach this limit. */
 const MAX_VALUE_CHARS = 1000;
@@ -31,6 +33,17 @@ export const sentTextOf = (message: unknown): string | undefined =>
   typeof message.text === 'string'
     ? message.text
     : undefined;
+
+const CUT_TEXT = /(\.\.\.|…)( \(\d+ bytes\))?$/;
+const HTTP_HEADERS = /^(.*HTTP\/1\..*)\r\n[^]*?\r\n\r\n/;
+
+/** Like `sentTextOf`, but restores a plain text that the layer has cut. */
+export function wholeTextOf(envelope: NotedEnvelope): string | undefined {
+  const text = envelope.text ?? sentTextOf(envelope.message);
+  if (text === undefined || !CUT_TEXT.test(text)) return text;
+  const whole = dataOf(envelope).toString().replace(HTTP_HEADERS, '$1 ').replaceAll(/\s+/g, ' ');
+  return /[\p{Cc}\ufffd]/u.test(whole) ? text : whole.trim();
+}
 
 /**
  * Returns a message without its envelope and its empty fields. `false` and 0 are not empty, and an
@@ -69,28 +82,32 @@ function withoutEmptyFields(value: unknown): unknown {
 }
 
 /** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
-export const formatNodeAction = (action: NodeAction): string => formatAction(action, false);
+export const formatNodeAction = (action: NotedAction): string => formatAction(action, false);
 
-/** Like `formatNodeAction`, but leaves nothing out. */
-export const formatWholeAction = (action: NodeAction): string => formatAction(action, true);
+/** Like `formatNodeAction`, but leaves out only the encoding of a program's message. */
+export const formatWholeAction = (action: NotedAction): string => formatAction(action, true);
+
+/** A program's timers have ids such as "interval-1", so their lines name them if they are known. */
+const nameTimer = ({ timer, node, setAt }: NotedAction & { do: 'fire' }): string =>
+  `${setAt?.join(' and ') ?? JSON.stringify(timer)} of ${node}`;
 
 /** Lists the timers that these actions fire, for example `"tick" of n1 (3 times)`. */
-export function listTimers(actions: readonly NodeAction[]): string {
+export function listTimers(actions: readonly NotedAction[]): string {
   const counts = new Map<string, number>();
-  for (const action of actions)
-    if (action.do === 'fire')
-      increment(counts, `${JSON.stringify(action.timer)} of ${action.node}`);
+  for (const action of actions) if (action.do === 'fire') increment(counts, nameTimer(action));
   return [...counts]
     .map(([timer, times]) => (times === 1 ? timer : `${timer} (${plural(times, 'time')})`))
     .join(', ');
 }
 
-function formatAction(action: NodeAction, isWhole: boolean): string {
+function formatAction(action: NotedAction, isWhole: boolean): string {
+  if (action.do === 'fire' && action.setAt !== undefined)
+    return `fire timer ${nameTimer(action)}${isWhole ? ` (${JSON.stringify(action.timer)})` : ''}`;
   const format = (value: unknown): string =>
     truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
-  function formatMessage(envelope: Envelope): string {
-    if (isWhole) return format(envelope.message);
-    const sentText = sentTextOf(envelope.message);
+  function formatMessage(envelope: NotedEnvelope): string {
+    if (isWhole) return wholeTextOf(envelope) ?? format(envelope.message);
+    const sentText = envelope.text ?? sentTextOf(envelope.message);
     return sentText === undefined
       ? format(shortenMessage(envelope))
       : truncateText(sentText, MAX_VALUE_CHARS);

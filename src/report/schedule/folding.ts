@@ -11,6 +11,10 @@ const TCP_TIMER = /^tcp-(retry|keepalive)$/;
 /** What RPC libraries exchange before a connection's first call. */
 const GREETING = /^(CONNECT \S+|200 Connected to Go RPC|HTTP\/2( (settings|window|ping),?)+)$/;
 
+/** A success without a body, in HTTP or from a method. Java's text of the first has its headers. */
+const EMPTY_REPLY =
+  /^(20\d( OK| Created| Accepted| No Content)?( \{\})?|HTTP\/1\.\d 20\d .*content-length: 0\b.*|\S+ reply( \{\})?)$/i;
+
 /** Steps go by their numbers, which are indices of the history. */
 export interface StepTraits {
   readonly isMarked: (number: number) => boolean;
@@ -30,9 +34,24 @@ export function isBookkeeping(
   return action.do === 'deliver' && message.isFailure !== true && GREETING.test(message.text);
 }
 
+/** An empty reply may be a vote, so it stays if its recipient then sends something. */
+export function isIdleReply(
+  { action }: Moment,
+  step: number,
+  { messages, sendingSteps }: Connections,
+): boolean {
+  const { text = '', remarks = [] } = messages.get(step) ?? {};
+  const isPlain = action?.do === 'deliver' && remarks.length === 0 && !sendingSteps.has(step);
+  return isPlain && EMPTY_REPLY.test(text);
+}
+
+/** A paused thread's timer is no timeout. */
+export const isTimeout = (action: NodeAction): boolean =>
+  action.do === 'fire' && action.timer !== 'pause';
+
 /** The messages that follow show what such a step did. A paused thread's timer shows a race. */
 export const isRoutine = (action: NodeAction): boolean =>
-  action.do === 'duplicate' || (action.do === 'fire' && action.timer !== 'pause');
+  action.do === 'duplicate' || isTimeout(action);
 
 /**
  * Returns the steps that lead to the marked ones. A fault of the network stays if it comes before

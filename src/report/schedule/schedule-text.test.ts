@@ -56,7 +56,7 @@ describe('the text of a schedule', () => {
 
   it.each([
     [{ type: 'data', text: '{"n": 1}', wire: 'eyJu' }, false, '{"n": 1}'],
-    [{ text: 'hi', wire: 'aGk=' }, true, '{"text":"hi","wire":"aGk="}'],
+    [{ text: 'hi', wire: 'aGk=' }, true, 'hi'],
     [{ text: 'hi', n: 1 }, false, '{"text":"hi","n":1}'],
     [{ text: 1, wire: 'aGk=' }, false, '{"text":1,"wire":"aGk="}'],
   ])('shows %j, with verbose = %s, as %s', (message, verbose, shown) => {

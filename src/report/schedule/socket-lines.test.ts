@@ -512,3 +512,88 @@ describe('a run that ends in a wrong decision', () => {
     expect(showFailure(run)).toContain('! 3. deliver n1 -> n2: Prepare(n=1) (node.py:7)');
   });
 });
+
+describe('a reply without content', () => {
+  /** Each call has a text of its own, and so a line. The last reply is the last step. */
+  function callsWith(text: string, count = 26): Step[] {
+    const indices = [...Array(count).keys()];
+    const calls = indices.map((index) => dialer.write(`POST /${index}`, index));
+    const replies = indices.map((index) => listener.write(text, index));
+    return [
+      ...calls.flatMap((call, index) => [propose(call), deliver(call, replies[index]!)]),
+      ...replies.map((reply) => deliver(reply)),
+    ];
+  }
+  const countIn = (lines: readonly string[], text: string): number =>
+    lines.filter((line) => line.includes(text)).length;
+
+  it.each([
+    ['200 OK', 0],
+    ['204', 0],
+    ['200 OK {}', 0],
+    ['HTTP/1.1 200 OK Date: today Content-length: 0', 0],
+    ['Store.Learn reply {}', 0],
+    ['200 OK {"ok":false}', 26],
+    ['200 yes', 26],
+    ['409 Conflict', 26],
+    ['HTTP/1.1 200 OK Content-length: 2 no', 26],
+    ['Store.Accept reply {OK:false}', 26],
+  ])('is told from others in a long schedule: %s shows %i times', (text, times) => {
+    expect(countIn(show(callsWith(text)), text)).toBe(times);
+  });
+
+  it('stays in a short schedule', () => {
+    expect(countIn(show(callsWith('200 OK', 3)), '200 OK')).toBe(3);
+  });
+
+  it('stays if it is marked, has an effect, or makes its recipient send', () => {
+    const run = callsWith('200 OK');
+    const last = run.at(-1)!;
+    const sends = sending(last[0])(dialer.write('chosen', 26));
+    expect(countIn(show(run, run.length), '200 OK')).toBe(1);
+    expect(countIn(show(run.with(-1, printing(last))), '200 OK')).toBe(1);
+    expect(countIn(show(run.with(-1, sends)), '200 OK')).toBe(1);
+  });
+});
+
+it('takes the end of a pause for no timeout', () => {
+  expect(bodyOf([propose(prepare), fire('pause')])).toEqual(['2. fire timer "pause" of n1']);
+});
+
+describe('a timer whose line is known', () => {
+  const timer = (...setAt: string[]): Step => [fire('interval-1')[0], { setAt }];
+  const request = propose(datagram('n1', 'n2', 'prepare'));
+
+  it('is named by it, and with --verbose also by its id', () => {
+    const run = [request, timer('node.ts:41')];
+    expect(bodyOf(run)).toEqual(['2. fire timer node.ts:41 of n1']);
+    expect(show(run, 0, true)).toContain('2. fire timer node.ts:41 of n1 ("interval-1")');
+  });
+
+  it('is counted apart from others that have had its id', () => {
+    expect(bodyOf([request, timer('a:1'), timer('a:2', 'a:3'), timer('a:1')])).toEqual([
+      '2-4. fire 3 timers: a:1 of n1 (2 times), a:2 and a:3 of n1',
+    ]);
+  });
+});
+
+describe('with --verbose, a message', () => {
+  function showSent(label: string, data: string, text?: string): string[] {
+    const message = { text: label, wire: { udp: btoa(data) } };
+    const out = [{ to: 'n2', message, ...(text && { text }) }];
+    return show([[propose()[0], { out }], deliver({ from: 'n1', to: 'n2', message })], 0, true);
+  }
+
+  it.each([
+    ['has its text', 'prepare 1', 'prepare 1', undefined, 'prepare 1'],
+    ['is decoded', '2 bytes', '\x08\x01', '{1: 1}', '{1: 1}'],
+    ['is whole', 'promise... (9 bytes)', 'promise\n7', undefined, 'promise 7'],
+    ['has no headers', '200 a…', 'HTTP/1.1 200\r\nA: b\r\n\r\nab', undefined, 'HTTP/1.1 200 ab'],
+    ['stays cut if it is binary', 'Vote {...', '\x00\xff', undefined, 'Vote {...'],
+  ])('%s, without Base64', (_, label, data, text, shown) => {
+    expect(showSent(label, data, text).slice(1)).toEqual([
+      `sent to n2: ${shown}`,
+      `2. deliver n1 -> n2: ${shown}`,
+    ]);
+  });
+});

@@ -6,7 +6,14 @@ import { type Envelope, type NodeAction, actingNode } from '../../schedule/sched
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
-import { type StepTraits, findLeadingSteps, isBookkeeping, isRoutine } from './folding.js';
+import {
+  type StepTraits,
+  findLeadingSteps,
+  isBookkeeping,
+  isIdleReply,
+  isRoutine,
+  isTimeout,
+} from './folding.js';
 import { type Moment, describeOrigin, hasMessage } from './schedule-history.js';
 
 /** On a longer line, the reply would be hard to find. */
@@ -44,7 +51,7 @@ export const usesSockets = (history: readonly Moment[]): boolean =>
 
 /**
  * Folds the steps that do not lead to `outcomes`, if there are any, and those of TCP. A schedule that
- * is still too long also loses the timers and duplications that show nothing but themselves.
+ * is still too long also loses the empty replies, timers and duplications that show nothing else.
  */
 export function listSocketLines(
   history: readonly Moment[],
@@ -59,11 +66,13 @@ export function listSocketLines(
     .slice(1)
     .filter((step) => leading?.has(step) ?? true)
     .filter((step) => !isPlain(step) || !isBookkeeping(history[step]!, step, connections));
-  const notes = connections.explainTimeouts(shown.filter((step) => actionOf(step).do === 'fire'));
+  const notes = connections.explainTimeouts(shown.filter((step) => isTimeout(actionOf(step))));
   const lines = arrange(history, connections, traits, shown, notes);
-  if (lines.length <= MAX_LINES || leading === undefined) return lines;
+  if (lines.length <= MAX_LINES) return lines;
   const isMinor = (step: number): boolean =>
-    isRoutine(actionOf(step)) && isPlain(step) && !notes.has(step);
+    isPlain(step) &&
+    (isIdleReply(history[step]!, step, connections) ||
+      (leading !== undefined && isRoutine(actionOf(step)) && !notes.has(step)));
   const major = shown.filter((step) => !isMinor(step));
   return arrange(history, connections, traits, major, notes);
 }

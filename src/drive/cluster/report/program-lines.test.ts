@@ -80,3 +80,21 @@ test('files and printed lines get their lines, and survive in a saved schedule',
     },
   ]);
 });
+
+describe("a timer's line", () => {
+  function timerLinesOf(...stacksByStep: string[][]): unknown[] {
+    const effects = stacksByStep.map((stacks) => ({
+      lines: stacks.map((stack) => ({ fired: true as const, stack: stack.split(' ') })),
+    }));
+    const steps = effects.map(() => ({ node: 'n1' }));
+    return withProgramLines(steps, effects).map(({ setAt }) => setAt);
+  }
+
+  test('is the innermost, and is listed once in a step', () => {
+    expect(timerLinesOf(['a:1 a:8', 'a:2', 'a:1 a:9'], [])).toEqual([['a:1', 'a:2'], undefined]);
+  });
+
+  test('is the caller of a helper that sets all timers', () => {
+    expect(timerLinesOf(['after:1 a:2'], ['after:1 a:3'])).toEqual([['a:2'], ['a:3']]);
+  });
+});

@@ -1,4 +1,4 @@
-/** Adds to the steps of a failure where the program has sent, stored and printed. */
+/** Adds to the steps of a failure where the program has sent, stored, printed and set its timers. */
 
 import { posix } from 'node:path';
 import { stringifyExactJson } from '../../../base/exact-json.js';
@@ -10,11 +10,15 @@ import { readableTextsOf } from '../readable/readable.js';
 /** The parts of a step's answer that name lines. */
 export type ProgramEffects = Partial<Pick<NodeOutAnswer, 'lines' | 'out' | 'files'>>;
 
-interface Send {
+/** Where a message was sent, or a timer set. */
+interface Call {
   readonly step: number;
-  readonly key: string;
-  readonly kind: unknown;
+  readonly kind?: unknown;
   readonly stack: readonly string[];
+}
+
+interface Send extends Call {
+  readonly key: string;
 }
 
 const VERBS: Readonly<Partial<Record<FileOperation['do'], string>>> = {
@@ -38,6 +42,9 @@ export function withProgramLines(
   const sends = effects.flatMap(listSends);
   const lines = chooseLines(sends, 0, true);
   const sendsByStep = Map.groupBy(sends, ({ step }) => step);
+  const timers = effects.flatMap(listTimers);
+  const timerLines = chooseLines(timers, 0, true);
+  const timersByStep = Map.groupBy(timers, ({ step }) => step);
   const texts = readableTextsOf(
     steps.flatMap(({ node = '', out = [] }) => out.map((sent) => ({ from: node, ...sent }))),
   ).values();
@@ -52,8 +59,10 @@ export function withProgramLines(
       withLine(text, ownLines.find((line) => line.printed?.trim() === text.trim())?.stack[0]),
     );
     const files = describeFiles(operations);
+    const setAt = timersByStep.get(index)?.map((timer) => timerLines.get(timer)!);
     return {
       ...step,
+      ...(setAt && { setAt: [...new Set(setAt)] }),
       ...(out && { out }),
       ...(printed && { printed }),
       ...(files !== '' && { files }),
@@ -68,14 +77,18 @@ const listSends = ({ lines = [], out = [] }: ProgramEffects, step: number): Send
     return { step, key: keyOf(sent), kind: isObject(sent.message) && sent.message.type, stack };
   });
 
+const listTimers = ({ lines = [] }: ProgramEffects, step: number): Call[] =>
+  lines.flatMap(({ fired, stack }) => (fired && stack.length > 0 ? { step, stack } : []));
+
 /**
  * Returns the line that tells most about each send. The sends agree on the frames before `depth`.
  * A frame with several callers is a helper's if it sends all messages, or several kinds of them.
+ * Timers count as sends of one kind.
  */
-function chooseLines(sends: readonly Send[], depth: number, areAll: boolean): Map<Send, string> {
-  const lines = new Map<Send, string>();
+function chooseLines(sends: readonly Call[], depth: number, areAll: boolean): Map<Call, string> {
+  const lines = new Map<Call, string>();
   for (const [frame, group] of Map.groupBy(sends, ({ stack }) => stack[depth])) {
-    const differIn = (traitOf: (send: Send) => unknown): boolean =>
+    const differIn = (traitOf: (send: Call) => unknown): boolean =>
       new Set(group.map(traitOf)).size > 1;
     const sendsAll = areAll && group.length === sends.length;
     const isHelper =
