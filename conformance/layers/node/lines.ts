@@ -1,8 +1,8 @@
-/** The program's lines that have sent and printed in a step, if `init` asks to explain. */
+/** The program's lines behind a step's messages, prints and timer, if `init` asks to explain. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
-import { type Stack, listProgramLines } from './frames.js';
+import { type Stack, findOwnLine, listProgramLines } from './frames.js';
 import { findRunning } from './start.js';
 
 /** The program's call that Node carries out on a later tick. */
@@ -14,6 +14,12 @@ const unsentStacks = new WeakMap<object, Stack>();
 export const isExplaining = (): boolean => findRunning()?.explains === true;
 
 export const findStack = (): Stack | undefined => (isExplaining() ? listProgramLines() : undefined);
+
+/** Also names a timer of the adapter, such as its client's timeout. */
+export function findTimerStack(): Stack | undefined {
+  const line = isExplaining() ? findOwnLine() : '';
+  return findStack() ?? (line === '' ? undefined : [line]);
+}
 
 export function noteWrite(writer: object, stack: Stack | undefined = findStack()): void {
   if (stack !== undefined && !unsentStacks.has(writer)) unsentStacks.set(writer, stack);

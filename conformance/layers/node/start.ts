@@ -30,7 +30,8 @@ export class Machine {
 /** What one command asks of a node, and what the answer says beyond the host's own fields. */
 export class Step {
   readonly met: MetFaults = {};
-  readonly lines: (({ out: number } | { printed: string }) & { stack: Stack })[] = [];
+  readonly lines: (({ out: number } | { printed: string } | { fired: true }) & { stack: Stack })[] =
+    [];
   messageCount = 0;
   eventCount = 0;
   /** About as many characters as the messages have in JSON. */

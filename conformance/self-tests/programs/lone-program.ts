@@ -30,6 +30,8 @@ export abstract class LoneProgram {
   /** Set it before `start` to choose the run's settings. */
   settings: object | undefined;
   readonly lines: [text: string, ...stack: string[]][] = [];
+  /** Where each timer that has fired was set. */
+  readonly timerLines: string[] = [];
   loses: (message: Message) => boolean = () => false;
   protected abstract readonly probe: Probe | Promise<Probe>;
   private runCount = 0;
@@ -102,8 +104,9 @@ export abstract class LoneProgram {
       const messages = answer.messages as Message[];
       inFlight.push(...messages.filter((message) => !this.loses(message)));
       this.sent.push(...messages);
-      for (const { out = -1, printed, stack } of answer.lines ?? [])
-        this.lines.push([printed ?? messages[out]!.text, ...stack]);
+      for (const { out = -1, printed, fired, stack } of answer.lines ?? [])
+        if (fired) this.timerLines.push(stack[0]!);
+        else this.lines.push([printed ?? messages[out]!.text, ...stack]);
       this.events.push(...answer.events);
       this.uncaught.note(answer);
     };

@@ -26,6 +26,8 @@ async function play(command: string, value: string, explain: boolean): Promise<A
       const answer = await probes.get(next.node)!.ask(next);
       if (answer.error) throw new Error(answer.error.message);
       answers.push(answer as unknown as Answer);
+      if (next.command === 'propose' && value.startsWith('timer'))
+        pending.push({ command: 'fire', node: 'n1', timer: answer.timers[0]!.id });
       for (const { to, message } of answer.out)
         pending.push({ command: 'deliver', node: to, from: next.node, message });
     }
@@ -37,7 +39,8 @@ async function play(command: string, value: string, explain: boolean): Promise<A
 
 /**
  * Returns each stack as the comments that end its lines in `source`, such as "helper < caller",
- * after any printed text. Also checks that explaining changes nothing else.
+ * after any printed text. Also checks that explaining changes nothing else. If `value` begins with
+ * "timer", the first timer that the request sets fires.
  */
 export async function traceRequest(
   command: string,
@@ -47,8 +50,11 @@ export async function traceRequest(
   const explained = await play(command, value, true);
   expect(explained.map(({ lines: _, ...rest }) => rest)).toEqual(await play(command, value, false));
   const labelOf = (frame: string): string =>
-    /(?:#|\/\/) ([\w ]+)$/.exec(source.split('\n')[Number(frame.split(':')[1]) - 1] ?? '')?.[1] ??
-    frame;
+    frame.startsWith('adapter.')
+      ? frame
+      : (/(?:#|\/\/) ([\w ]+)$/.exec(
+          source.split('\n')[Number(frame.split(':')[1]) - 1] ?? '',
+        )?.[1] ?? frame);
   return explained
     .flatMap(({ lines = [] }) => lines)
     .map(({ printed, stack }) => (printed ? `${printed}: ` : '') + stack.map(labelOf).join(' < '));

@@ -34,6 +34,8 @@ var prologues = []prologue{
 	{"runtime", "gwrite", "notePrinted($1)"},
 	// A loop that sleeps for nanoseconds would need ages to reach a timeout.
 	{"runtime", "timeSleep", "if IsHosted() && $1 > 0 && $1 < 1e6 { $1 += 1e6 }"},
+	{"runtime", "(t *timer) modify", "if t.isFake { t.setBy = traceTimer() }"},
+	{"runtime", "(t *timer) unlockAndRun", "noteFired(t.setBy)"},
 	{"runtime", "GOMAXPROCS", "if IsHosted() { return 1 }"},
 	{"runtime", "defaultGOMAXPROCSInit", "return"},
 	{"runtime", "gcComputeStartingStackSize", "return"},
@@ -160,6 +162,7 @@ var programEdits = []edit{
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = 16 << 10"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
 	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; writesFor, startedBy []uintptr; $0"},
+	{"runtime/time.go", "sendLock mutex", "$0; setBy []uintptr"},
 	{"runtime/proc.go", "func newproc(fn *funcval) {", "$0 startedBy := traceStart()"},
 	{"runtime/proc.go", "newg := newproc1(fn, gp, pc, false, waitReasonZero)", "$0; newg.startedBy = startedBy"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e, true) }; $0"},

@@ -10,6 +10,7 @@ const maxTracedFrames = 8
 type tracedLine struct {
 	Out     *int     `json:"out,omitempty"`
 	Printed *string  `json:"printed,omitempty"`
+	Fired   bool     `json:"fired,omitempty"`
 	Stack   []string `json:"stack"`
 }
 
@@ -36,12 +37,33 @@ func traceWrite() []string {
 	return programLines(runtime.WritesFor())
 }
 
+// timerLines also names a timer of the adapter, such as its client's timeout.
+func timerLines(counters []uintptr) []string {
+	if stack := programLines(counters); stack != nil {
+		return stack
+	}
+	for _, counter := range counters {
+		if counter == 0 {
+			break
+		}
+		if line := callerAt(counter).ownLine; line != "" {
+			return []string{line}
+		}
+	}
+	return nil
+}
+
 // appendLines ends the step. It leaves out what would make the answer too long.
 func (p *Process) appendLines(answer []byte) []byte {
 	var lines []tracedLine
 	for index, message := range p.host.outbox {
 		if message.stack != nil {
 			lines = append(lines, tracedLine{Out: new(index), Stack: message.stack})
+		}
+	}
+	for _, counters := range runtime.TakeFired() {
+		if stack := timerLines(counters); stack != nil {
+			lines = append(lines, tracedLine{Fired: true, Stack: stack})
 		}
 	}
 	lines, p.console.traced = append(lines, p.console.traced...), nil

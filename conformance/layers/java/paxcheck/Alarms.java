@@ -18,12 +18,14 @@ final class Alarms {
   private static final class Alarm extends FutureTask<Void> {
     final long deadlineMs;
     final String kind;
+    final List<String> lines;
     String name;
 
-    Alarm(Runnable wake, long deadlineMs, String kind) {
+    Alarm(Runnable wake, long deadlineMs, Threads.Fiber waiter) {
       super(wake, null);
       this.deadlineMs = deadlineMs;
-      this.kind = kind;
+      kind = waiter.waitKind;
+      lines = waiter.waitLines;
     }
   }
 
@@ -35,9 +37,9 @@ final class Alarms {
   }
 
   /** The JDK cancels the result if the wait ends early. */
-  Future<?> schedule(Runnable wake, long nanos, String kind) {
+  Future<?> schedule(Runnable wake, long nanos, Threads.Fiber waiter) {
     long delayMs = Math.max(1, Math.ceilDiv(nanos, 1_000_000));
-    var alarm = new Alarm(wake, runner.host.nowMs() + delayMs, kind);
+    var alarm = new Alarm(wake, runner.host.nowMs() + delayMs, waiter);
     if (delayMs <= MAX_MS) {
       alarms.add(alarm);
     }
@@ -72,6 +74,7 @@ final class Alarms {
 
   private void ring(Alarm alarm) {
     runner.failures.mayHaveLostCall |= runner.host.hasSent || !alarm.kind.equals(SLEEP);
+    runner.host.lines.add("fired", true, alarm.lines);
     alarm.run();
   }
 }

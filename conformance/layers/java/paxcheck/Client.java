@@ -138,6 +138,7 @@ final class Client {
         }
       }
     } catch (Exception error) {
+      runner.failures.judgeOperation(error);
       boolean hasFailed = does.equals("read") || error instanceof Store.Failed;
       node.report(hasFailed ? "failed" : "unknown", "op", op);
       Console.notify("a " + does + " has ended with: " + error);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.IllegalFormatException;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -234,6 +235,19 @@ final class Failures {
     if (findOrigin(error) == Origin.PROGRAM) {
       judge(error);
     } else {
+      blameAdapter(error);
+    }
+  }
+
+  /** A store's adapter throws other exceptions to say that an operation has got no answer. */
+  void judgeOperation(Exception error) {
+    boolean isMistake =
+        error instanceof NullPointerException
+            || error instanceof ClassCastException
+            || error instanceof IndexOutOfBoundsException
+            || error instanceof ArithmeticException
+            || error instanceof IllegalFormatException;
+    if (isMistake && findOrigin(error) == Origin.ADAPTER && !hasHadUncaught) {
       blameAdapter(error);
     }
   }

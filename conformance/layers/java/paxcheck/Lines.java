@@ -5,13 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The program's lines that have sent and printed in this step, if `init` asks to explain. */
+/** The program's lines behind this step's messages, prints and timer, if `init` asks to explain. */
 final class Lines {
   private static final int MAX_LINES = 8;
 
   final boolean areWanted;
 
   private final List<Map<String, Object>> entries = new ArrayList<>();
+
+  /**
+   * The tasks of executors and timers. To hash one would change the order of the program's sets.
+   */
+  private final List<Map.Entry<Object, List<String>>> tasks = new ArrayList<>();
 
   Lines(boolean areWanted) {
     this.areWanted = areWanted;
@@ -34,7 +39,30 @@ final class Lines {
     return Stream.concat(own.stream(), earlier.stream()).limit(MAX_LINES).toList();
   }
 
-  /** `field` is "out" or "printed". */
+  /** Also names a wait of the adapter, and a worker's wait for a task. */
+  List<String> findWait() {
+    String line = CallStack.findOwnLine();
+    if (line.isEmpty()) {
+      return Runner.current.threads.running.taskLines;
+    }
+    return CallStack.listProgramLines().isEmpty() ? List.of(line) : findStack();
+  }
+
+  /** A worker looks at a task before it waits for it, but the thread that schedules it is first. */
+  void noteTask(Object task) {
+    if (!areWanted) {
+      return;
+    }
+    for (var known : tasks.reversed()) {
+      if (known.getKey() == task) {
+        Runner.current.threads.running.taskLines = known.getValue();
+        return;
+      }
+    }
+    tasks.add(Map.entry(task, findWait()));
+  }
+
+  /** `field` is "out", "printed" or "fired". */
   void add(String field, Object value, List<String> stack) {
     if (!stack.isEmpty()) {
       entries.add(Json.object(field, value, "stack", stack));

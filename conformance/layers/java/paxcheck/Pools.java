@@ -81,6 +81,7 @@ final class Pools {
 
   /** Returns false if the task has been cancelled, which dropping it also does. */
   private boolean awaitTurn(ForkJoinTask<?> task, long dueNanos, BooleanSupplier isDropped) {
+    threads.running.taskLines = threads.running.startingLines;
     long delayMs = Math.max(1, Math.ceilDiv(dueNanos - SystemHooks.nanoTime(), 1_000_000));
     delayed.add(threads.running);
     noteChange();

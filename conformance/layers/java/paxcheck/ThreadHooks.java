@@ -6,9 +6,11 @@ import java.lang.reflect.Modifier;
 import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.Map;
+import java.util.TimerTask;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import paxcheck.Patcher.Filters;
@@ -20,6 +22,7 @@ public final class ThreadHooks {
   private static final String THREAD = "java.lang.Thread";
   private static final String VIRTUAL = "java.lang.VirtualThread";
   private static final String GROUP = "java.lang.ThreadGroup";
+  private static final String SCHEDULER = "java.util.concurrent.ScheduledThreadPoolExecutor";
 
   private ThreadHooks() {}
 
@@ -150,7 +153,7 @@ public final class ThreadHooks {
 
   @Replaces(value = VIRTUAL, always = true)
   public static Future<?> schedule(Thread thread, Runnable wake, long delay, TimeUnit unit) {
-    return threads().alarms.schedule(wake, unit.toNanos(delay), threads().running.waitKind);
+    return threads().alarms.schedule(wake, unit.toNanos(delay), threads().running);
   }
 
   /** {@link Carrier#unblockAll} does this. */
@@ -172,6 +175,36 @@ public final class ThreadHooks {
   })
   public static void waiting() {
     threads().stopIfOver();
+  }
+
+  @Filters({VIRTUAL + ".parkNanos", "java.lang.Object.wait"})
+  public static void waitingForTime() {
+    Lines lines = Runner.current.host.lines;
+    if (lines.areWanted) {
+      threads().running.waitLines = lines.findWait();
+    }
+  }
+
+  @Follows(SCHEDULER + "$ScheduledFutureTask.getDelay")
+  public static void awaitingTask(long delay, Object task, TimeUnit unit) {
+    Runner.current.host.lines.noteTask(task);
+  }
+
+  @Filters(SCHEDULER + ".delayedExecute")
+  public static RunnableScheduledFuture<?> scheduling(RunnableScheduledFuture<?> task) {
+    Runner.current.host.lines.noteTask(task);
+    return task;
+  }
+
+  @Follows("java.util.TaskQueue.getMin")
+  public static void awaitingTask(TimerTask task, Object queue) {
+    Runner.current.host.lines.noteTask(task);
+  }
+
+  @Filters("java.util.Timer.sched")
+  public static TimerTask scheduling(TimerTask task) {
+    Runner.current.host.lines.noteTask(task);
+    return task;
   }
 
   @Filters(VIRTUAL + ".sleepNanos")

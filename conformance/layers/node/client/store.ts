@@ -3,7 +3,13 @@
 import { AssertionError } from 'node:assert';
 import { type Program, type ProgramNode, Failed } from '../../../../src/program.js';
 import type { Request } from '../../../starters/cluster/javascript/paxos-cluster/host.mjs';
-import { noteRefusal, reportAdapterError, reportUncaught } from '../failures.js';
+import {
+  isAdapterError,
+  isMistake,
+  noteRefusal,
+  reportAdapterError,
+  reportUncaught,
+} from '../failures.js';
 import { formatError } from '../frames.js';
 import { notify } from '../runtime/console.js';
 import type { Start } from '../start.js';
@@ -40,6 +46,9 @@ export class Store {
       } catch (error) {
         noteRefusal(error);
         if (error instanceof AssertionError) reportUncaught(formatError(error));
+        // Any reply that is an error page causes a SyntaxError in a client that expects JSON.
+        if (isMistake(error) && isAdapterError(error) && (error as Error).name !== 'SyntaxError')
+          reportAdapterError(error);
         start.report(does === 'read' || error instanceof Failed ? 'failed' : 'unknown', { op });
         notify(`a ${does} has ended with: ${formatError(error)}`);
       }

@@ -5,6 +5,7 @@ import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { abortError, codedError } from '../failures.js';
+import { findTimerStack } from '../lines.js';
 import { current, perStart } from '../start.js';
 
 const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -53,6 +54,7 @@ export class Timeout extends Timer {
   dueMs = 0;
   readonly #start = current();
   readonly #pending = state().pending;
+  readonly #stack = findTimerStack();
   readonly #callback: () => unknown;
   readonly #ms: number;
   readonly #kind: 'timeout' | 'interval';
@@ -81,6 +83,7 @@ export class Timeout extends Timer {
   }
 
   #ring(): void {
+    if (this.#stack) this.#start.step.lines.push({ fired: true, stack: this.#stack });
     if (this.#kind === 'interval') this.refresh();
     else this.#release();
     this.#callback();

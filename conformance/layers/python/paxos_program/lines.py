@@ -1,4 +1,4 @@
-"""Lists the program's lines behind a step's messages and prints, if paxcheck asks."""
+"""Lists the program's lines behind a step's messages, prints and timer, if asked."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import threading
 from collections.abc import Callable
 from concurrent.futures.thread import _WorkItem
 from dataclasses import dataclass, field
+from sys import _current_frames
 from types import CodeType, FrameType
 from typing import Any
 
@@ -16,13 +17,14 @@ import paxos_host
 from paxos_host import Json
 
 from .patching import override
-from .scheduler import scheduler
-from .tracebacks import find_program_name, is_adapter
+from .scheduler import Fiber, scheduler
+from .tracebacks import find_own_name, find_program_name, is_adapter
 
 _MAX_FRAMES = 8
 _MONITORING_TOOL = 4  # Python reserves this number for no tool
 # The frames beyond this one have only started the event loop.
 _RUN_CALLBACK = asyncio.Handle._run.__code__
+_AWAIT_EVENTS = vars(asyncio.BaseEventLoop)["_run_once"].__code__
 
 Stack = list[str]
 
@@ -43,11 +45,14 @@ class Lines:
     def __init__(self) -> None:
         self._is_wanted = False
         self._entries: list[Json] = []
+        # Where asyncio's timers were set, by the ids of their handles.
+        self._timer_stacks: dict[int, Stack] = {}
 
     def start(self) -> None:
         self._is_wanted = True
         _follow_starts()
         _follow_queues()
+        self._follow_timers()
         monitoring: Any = getattr(sys, "monitoring", None)  # from Python 3.12 on
         if monitoring is None:
             return
@@ -67,6 +72,32 @@ class Lines:
         monitoring.register_callback(_MONITORING_TOOL, events.PY_UNWIND, on_unwind)
         monitoring.register_callback(_MONITORING_TOOL, events.PY_RETURN, on_return)
         monitoring.set_events(_MONITORING_TOOL, events.PY_RETURN | events.PY_UNWIND)
+
+    def _follow_timers(self) -> None:
+        call_at = asyncio.BaseEventLoop.call_at
+
+        def set_timer(*arguments: Any, **options: Any) -> object:
+            handle = call_at(*arguments, **options)
+            self._timer_stacks[id(handle)] = _list_for_timer(
+                sys._getframe(1), _find_notes()
+            )
+            return handle
+
+        override(asyncio.BaseEventLoop, call_at=set_timer)
+        scheduler.on_timeout = self._note_timeout
+
+    def _note_timeout(self, fiber: Fiber) -> None:
+        """The thread is still in its wait. An event loop waits for its earliest timer."""
+        frame = waiting = _current_frames().get(fiber.ident or 0)
+        while frame and frame.f_code not in (_AWAIT_EVENTS, _RUN_CALLBACK):
+            frame = frame.f_back
+        if frame and frame.f_code is _AWAIT_EVENTS:
+            handles = frame.f_locals["self"]._scheduled
+            stack = handles and self._timer_stacks.get(id(handles[0]))
+        else:
+            stack = _list_for_timer(waiting, _notes_of(fiber))
+        if stack:
+            self._entries.append({"fired": True, "stack": stack})
 
     def _note_end(self, frame: FrameType) -> None:
         """A server also calls the program's `log_message` and `__str__`, to no reply."""
@@ -201,10 +232,12 @@ def _find_library_call(frame: FrameType | None) -> CodeType | None:
     return call
 
 
-def _list_frames(frame: FrameType | None) -> Stack:
+def _list_frames(
+    frame: FrameType | None, find_name: Callable[[str], str | None] = find_program_name
+) -> Stack:
     stack: Stack = []
     while frame and frame.f_code is not _RUN_CALLBACK and len(stack) < _MAX_FRAMES:
-        if name := find_program_name(frame.f_code.co_filename):
+        if name := find_name(frame.f_code.co_filename):
             stack.append(f"{name}:{frame.f_lineno}")
         frame = frame.f_back
     return stack
@@ -214,6 +247,12 @@ def _list_with_origin(frame: FrameType) -> Stack:
     """A library's thread does not send for the line that started it."""
     stack = _list_frames(frame)
     return stack and (stack + _find_notes().origin)[:_MAX_FRAMES]
+
+
+def _list_for_timer(frame: FrameType | None, notes: _Notes) -> Stack:
+    """Also names the adapter's timeouts, and the start of a `threading.Timer`."""
+    stack = _list_frames(frame) or _list_frames(frame, find_own_name)
+    return (stack + notes.origin)[:_MAX_FRAMES]
 
 
 lines = Lines()

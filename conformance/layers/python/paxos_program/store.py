@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import traceback
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
@@ -13,7 +12,6 @@ from .node import Node
 from .request_queue import end_of_patience, rests_until
 from .scheduler import scheduler
 from .scripts import ScriptError
-from .tracebacks import is_adapter
 
 # A node with so many unanswered operations gets another only once the client's
 # patience ends.
@@ -51,8 +49,7 @@ class Store:
             scheduler.stop_if_refused(error)
             if isinstance(error, (AssertionError, HostLimit)):
                 raise
-            if _is_adapters_mistake(error):
-                scheduler.fail(error)
+            scheduler.stop_if_adapter_mistake(error)
             has_failed = request.does == "read" or isinstance(error, Failed)
             kind, result = "failed" if has_failed else "unknown", {}
             console.notify(f"a {request.does} has ended with: {error!r}")
@@ -78,12 +75,6 @@ class Store:
         if isinstance(value, (bytes, bytearray)):
             value = value.decode(errors="backslashreplace")
         return {"value": None if value == "" else value}
-
-
-def _is_adapters_mistake(error: Exception) -> bool:
-    """A lost reply can cause a TypeError or an UnboundLocalError, so those do not count."""
-    *_, (frame, _line) = traceback.walk_tb(error.__traceback__)
-    return type(error) is NameError and is_adapter(frame.f_code.co_filename)
 
 
 def _require_answer(name: str, result: object) -> None:

@@ -9,17 +9,18 @@ import { Network } from './network.js';
 import { BUILD_MS, canBuild } from './project.js';
 
 const ADAPTER = `package main
-import "paxcheck"
+import ("paxcheck"; "time")
 func paxcheckMain() {
 	paxcheck.ServeProgram(paxcheck.Program{OnRequest: func(node *paxcheck.Process, value string) {
 		if value == "mistake" { _ = node.Nodes[9] }
 		if value == "hide" { node.Hide("state-*.txt") }
+		if value == "timer of the adapter" { time.Sleep(time.Second) }
 		ask(value)
 	}})
 }`;
 
 const SOURCE = `package main
-import ("log"; "net"; "net/http"; "net/rpc"; "os")
+import ("log"; "net"; "net/http"; "net/rpc"; "os"; "time")
 type Acceptor struct{}
 func (*Acceptor) Prepare(ballot int, reply *int) error { *reply = ballot; return nil } // method
 func answer(w http.ResponseWriter, r *http.Request) { // handler
@@ -55,6 +56,18 @@ func ask(kind string) {
 			for range work { send(c) } // worker
 		}()
 		work <- 1
+	case "timer of a sleep":
+		time.Sleep(time.Second) // sleep
+	case "timer of a ticker":
+		ticker := time.NewTicker(time.Second) // ticker
+		<-ticker.C
+	case "timer that is reset":
+		timer := time.AfterFunc(time.Hour, func() {})
+		timer.Reset(time.Second) // reset
+	case "timer of a socket":
+		c, _ := net.Dial("udp", "n2:3")
+		c.SetDeadline(time.Now().Add(time.Second))
+		c.Read(make([]byte, 1)) // read
 	case "rpc":
 		client, _ := rpc.Dial("tcp", "n2:1")
 		client.Call("Acceptor.Prepare", 1, new(int)) // call
@@ -87,6 +100,11 @@ describe.skipIf(!canBuild)('a Go program', () => {
     ['rpc', ['call', 'method']],
     ['body', ['get', 'body < serve']],
     ['empty', ['get', 'handler']],
+    ['timer of a sleep', ['sleep']],
+    ['timer of a ticker', ['ticker']],
+    ['timer that is reset', ['reset']],
+    ['timer of a socket', ['read']],
+    ['timer of the adapter', ['adapter.go:7']],
   ])('has its lines listed: %s', async (kind, expected) => {
     expect(await traceRequest(`exec '${executable}'`, SOURCE, kind)).toEqual(expected);
   });

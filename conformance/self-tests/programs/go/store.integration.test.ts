@@ -63,6 +63,11 @@ describe.skipIf(!canBuild)('a store in Go', { timeout: 60_000 }, () => {
     },
   );
 
+  test('blames the adapter for a runtime error in its own line', async () => {
+    const { send } = await start();
+    await expect(send(write('mistake'))).rejects.toThrow(/^failure: .*range.*scripted_store\.go/s);
+  });
+
   test('says whether a compare-and-set was applied, and passes a missing value as ""', async () => {
     const { send } = await start();
     expect(await send(swap(null, 'x'), swap(null, 'y'), swap('x', 'z'), READ)).toEqual([

@@ -69,8 +69,27 @@ const PROGRAMS: [string, Case, string[][]][] = [
   ],
 ];
 
+const TIMERS = caseOf([
+  'var pool = java.util.concurrent.Executors.newScheduledThreadPool(1);',
+  'var millis = java.util.concurrent.TimeUnit.MILLISECONDS;',
+  'pool.schedule(() -> {}, 20, millis);',
+  'pool.schedule(() -> {}, 10, millis);',
+  'new java.util.Timer().schedule(new java.util.TimerTask() { public void run() {} }, 30);',
+  'new java.util.concurrent.CompletableFuture<>().orTimeout(40, millis);',
+  'Thread.sleep(50);',
+  'synchronized (pool) { pool.wait(10); }',
+]);
+
 describe.skipIf(!canRunJava)('a Java node that explains', () => {
-  const cases = new Cases(PROGRAMS.map(([, each]) => each));
+  const cases = new Cases([...PROGRAMS.map(([, each]) => each), TIMERS]);
+
+  test('names the line that has set each timer, or scheduled its task', async () => {
+    const node = await cases.start(TIMERS);
+    node.explains = true;
+    await node.start();
+    await node.runMain(100);
+    expect(node.timerLines).toEqual([6, 5, 7, 8, 9, 10].map((line) => `Case4.java:${line}`));
+  });
 
   test.each(PROGRAMS)('names the lines of %s, in the same run', async (_, each, expected) => {
     const node = await cases.start(each);

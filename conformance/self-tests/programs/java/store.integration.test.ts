@@ -16,6 +16,10 @@ public class Adapter implements paxcheck.Store {
     switch (String.valueOf(value)) {
       case "lost": throw new java.net.SocketTimeoutException();
       case "refused": throw new Failed("no leader");
+      case "mistake": return value.substring(99);
+      case "declined": throw new IllegalStateException("no leader");
+      case "closed": return new java.net.Socket("localhost", 8000);
+      case "client": return Client.call(null);
       case "wrong": throw new AssertionError();
       case "bytes": return value.getBytes();
       case "optional": return java.util.Optional.of(value);
@@ -42,7 +46,10 @@ const swap = (expected: string | null, value: string) => ({
 const READ = { op: 'a', does: 'read' };
 
 describe.skipIf(!canRunJava)('an operation of a Java store', () => {
-  const cases = new Cases([UNUSED], { 'Adapter.java': STORE });
+  const cases = new Cases([UNUSED], {
+    'Adapter.java': STORE,
+    'Client.java': 'class Client { static Object call(String reply) { return reply.trim(); } }',
+  });
 
   test('is judged as a register', async () => {
     expect(await (await cases.start(UNUSED)).hello()).toMatchObject({
@@ -54,6 +61,9 @@ describe.skipIf(!canRunJava)('an operation of a Java store', () => {
   test.each([
     [[write('x')], 'returned', {}],
     [[write('lost')], 'unknown', {}],
+    [[write('declined')], 'unknown', {}],
+    [[write('closed')], 'unknown', {}],
+    [[write('client')], 'unknown', {}],
     [[write('refused')], 'failed', {}],
     [[READ], 'returned', { value: null }],
     [[write('x'), READ], 'returned', { value: 'x' }],
@@ -71,6 +81,22 @@ describe.skipIf(!canRunJava)('an operation of a Java store', () => {
     for (const operation of operations) await node.operate(operation);
     expect(node.events).toHaveLength(operations.length);
     expect(node.events.at(-1)).toEqual({ kind, op: 'a', ...fields });
+  });
+
+  test.each([write('mistake'), swap(null, 'mistake')])(
+    'blames the adapter for a mistake in its own line: %j',
+    async (operation) => {
+      const node = await cases.start(UNUSED);
+      await expect(node.operate(operation)).rejects.toThrow(/IndexOutOfBounds.*Adapter\.java/s);
+    },
+  );
+
+  test("names the adapter's line that has set a timeout", async () => {
+    const node = await cases.start(UNUSED);
+    node.explains = true;
+    await node.start();
+    await node.operate(write('slow'), 1500);
+    expect(node.timerLines).toEqual([expect.stringMatching(/^Adapter\.java:\d+$/)]);
   });
 
   test('does not hide a failed assertion', async () => {

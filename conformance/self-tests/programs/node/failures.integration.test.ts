@@ -314,6 +314,37 @@ describe.runIf(canRunNode)('a request to a Node node', () => {
     expect([await node.request('x'), await node.request('y')]).toEqual([['x'], ['y']]);
   });
 
+  async function startStore(expression: string): Promise<LoneNode> {
+    const node = new LoneNode({
+      files: { 'client.mjs': 'export const put = (reply) => reply.ok;' },
+      fields: ['put', 'get', 'compareAndSet']
+        .map((name) => `${name}: async (node) => ${expression},`)
+        .join(''),
+    });
+    await node.start();
+    return node;
+  }
+
+  test.each(['write', 'read', 'compare-and-set'])(
+    "blames a store's adapter for a TypeError in its %s",
+    async (does) => {
+      const node = await startStore('node.client.call()');
+      await expect(node.operate({ op: 'a', does, value: 'x' })).rejects.toThrow(
+        /TypeError: .*adapter\.mjs:2/s,
+      );
+    },
+  );
+
+  test.each([
+    ['a refused connection', "fetch('http://127.0.0.1:8000')"],
+    ["a TypeError in the program's client", "(await import('./client.mjs')).put()"],
+    ['a reply that is no JSON', "JSON.parse('no leader')"],
+  ])("leaves a store's write unknown after %s", async (_, expression) => {
+    const node = await startStore(expression);
+    await node.operate({ op: 'a', does: 'write', value: 'x' });
+    expect([node.events, node.uncaught.take()]).toEqual([[{ kind: 'unknown', op: 'a' }], []]);
+  });
+
   test("reports the outcome of a store's operation", async () => {
     const node = new LoneNode({
       fields: `

@@ -89,6 +89,21 @@ describe.runIf(canRunNode)('a Node node that explains', () => {
     );
   });
 
+  test("names the line that has set each timer, also if it is the adapter's", async () => {
+    const node = new LoneNode({
+      ...mainOf(
+        'const ticks = setInterval(() => {}, 20);',
+        'setTimeout(() => clearInterval(ticks), 50);',
+        'void sleep(60);',
+      ),
+      start: "setTimeout(() => {}, 70); await node.run('main.mjs');",
+    });
+    node.explains = true;
+    await node.start();
+    const lines = [1, 1, 2, 3].map((line) => `main.mjs:${line}`);
+    expect(node.timerLines).toEqual([...lines, 'adapter.mjs:4']);
+  });
+
   test('names the line of each write, sync and rename', async () => {
     const node = new LoneNode(
       mainOf(

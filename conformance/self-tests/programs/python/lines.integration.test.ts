@@ -119,4 +119,26 @@ describe.skipIf(!canRunPrograms)("a Python program's lines", () => {
     const { command } = await prepareProgram(join(folder, 'adapter.py'));
     expect(await traceRequest(`exec ${formatCommand(command)}`, source, 'x')).toEqual(expected);
   });
+
+  test.each([
+    ['a sleep', 'time.sleep(1)  # set'],
+    ['a wait', 'threading.Event().wait(1)  # set'],
+    ['a timer', 'threading.Timer(1, int).start()  # set'],
+    [
+      "a task's sleep",
+      'async def nap():\n        await asyncio.sleep(1)  # set\n    asyncio.run(nap())',
+    ],
+    [
+      "an event loop's earliest timer",
+      'loop = asyncio.new_event_loop(); loop.call_later(2, int)\n    loop.call_later(1, int)  # set\n    loop.run_forever()',
+    ],
+  ])('begin with the one that has set %s', async (_, body) => {
+    const folder = temporaryFolder();
+    const source = `import asyncio, threading, time\ndef serve(port): pass\ndef ask():\n    ${body}\n`;
+    writeFiles(folder, { 'adapter.py': ADAPTER, 'node.py': source });
+    const { command } = await prepareProgram(join(folder, 'adapter.py'));
+    expect(await traceRequest(`exec ${formatCommand(command)}`, source, 'timer')).toEqual([
+      expect.stringMatching(/^set\b/),
+    ]);
+  });
 });

@@ -35,6 +35,9 @@ describe.runIf(canRunPrograms)('an operation of a Python store', () => {
   test.each([
     [WRITE, 'assert arguments == ("x",)', 'returned', {}],
     [WRITE, 'raise TimeoutError', 'unknown', {}],
+    [WRITE, 'socket.create_connection(("localhost", 8000))', 'unknown', {}],
+    [WRITE, 'import json; json.loads("no leader")', 'unknown', {}],
+    [WRITE, 'raise RuntimeError("no leader")', 'unknown', {}],
     [WRITE, 'raise Failed', 'failed', {}],
     [READ, 'return "x"', 'returned', { value: 'x' }],
     [READ, 'return b"x"', 'returned', { value: 'x' }],
@@ -53,6 +56,21 @@ describe.runIf(canRunPrograms)('an operation of a Python store', () => {
     expect(node.uncaught.take()).toEqual([]);
   });
 
+  test("is unknown after a TypeError in the program's client", async () => {
+    const files = { 'client.py': 'def put(): return None["ok"]' };
+    const node = await startStore('import client; client.put()', { files });
+    await node.operate(WRITE);
+    expect([node.events, node.uncaught.take()]).toEqual([[answer('unknown')], []]);
+  });
+
+  test("names the adapter's line that has set a timeout", async () => {
+    const node = await startStore('time.sleep(1)');
+    node.explains = true;
+    await node.start();
+    await node.operate(WRITE);
+    expect(node.timerLines).toEqual([expect.stringMatching(/^adapter\.py:\d+$/)]);
+  });
+
   test('does not hide a failed assertion', async () => {
     const node = await startStore('assert False');
     await node.operate(WRITE);
@@ -63,6 +81,9 @@ describe.runIf(canRunPrograms)('an operation of a Python store', () => {
   test.each([
     [SWAP, 'return None', /compare_and_set returned None, no bool/],
     [WRITE, 'misspelt', /NameError: name 'misspelt'/],
+    [WRITE, 'b"put " + arguments[0]', /TypeError: .*adapter\.py/s],
+    [READ, 'return node.prot', /AttributeError: .*adapter\.py/s],
+    [SWAP, 'return arguments[2]', /IndexError: .*adapter\.py/s],
     [WRITE, 'return asyncio.sleep(1)', /put returned a coroutine, but must wait/],
     [WRITE, 'return Future()', /put returned a Future, but must wait/],
     [READ, 'return asyncio.sleep(1)', /get returned a coroutine, but must wait/],

@@ -26,6 +26,7 @@ var hosted struct {
 	stepStart     atomic.Int64
 	printed       [1 << 16]byte // by print and println, which must not allocate
 	printedCount  int
+	fired         [8][]uintptr // where the latest timers were set
 }
 
 // IsHosted reports whether the caller is in the node's bubble.
@@ -116,6 +117,28 @@ func traceStart() []uintptr {
 	}
 	trace := Trace()
 	return trace[:min(len(trace), 200)]
+}
+
+// traceTimer runs whenever a timer is set.
+func traceTimer() []uintptr {
+	if !IsProgram() {
+		return nil
+	}
+	return traceStart()
+}
+
+// noteFired runs under the timer's lock, so it must not allocate.
+func noteFired(setBy []uintptr) {
+	if setBy != nil {
+		copy(hosted.fired[:], hosted.fired[1:])
+		hosted.fired[len(hosted.fired)-1] = setBy
+	}
+}
+
+// TakeFired returns the traces of the last few timers that have fired since the previous call.
+func TakeFired() (fired [8][]uintptr) {
+	fired, hosted.fired = hosted.fired, fired
+	return fired
 }
 
 // noteReceive forgets the start of a goroutine that may now work for whoever has sent to it.

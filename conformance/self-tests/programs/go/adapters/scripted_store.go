@@ -22,6 +22,8 @@ func paxcheckMain() {
 			for {
 				time.Sleep(time.Second)
 			}
+		case "mistake":
+			_ = strings.Fields(value)[1]
 		case "error":
 			return errors.New("timed out")
 		case "refused":
