@@ -16,7 +16,7 @@ const clusterOptions = [
 ];
 
 /** A correct release and a faulty one, both of which install within a minute. */
-const DEFAULT_RELEASES: readonly ReleaseName[] = ['etcd-raft@3.7.0', 'composable-paxos@1.0.0'];
+const DEFAULT_RELEASES: readonly ReleaseName[] = ['etcd-raft@3.7.0', 'pypi-paxos@0.1'];
 
 const search = (cli: string, release: ReleaseName, seed: number): Promise<Search> =>
   withStopwatch(MAX_SEARCH_SECONDS, (stopwatch, { newFolder }) =>
