@@ -41,6 +41,21 @@ function statedReasonOf(error: DriverError): string | undefined {
 export const assertionMessageOf = (error: DriverError): string =>
   statedReasonOf(error) ?? error.message.split('\n')[0]!;
 
+/** A call in a stack trace: Python's `File "a.py", line 7`, or else `a.go:7`. */
+const FRAME = /([^\s/\\("]+\.[a-z]+)(?:", line |:)(\d+)/;
+const LIBRARY_FRAME =
+  /\/lib\/python|-packages\/|node_modules|node:|\bjava\.\w+\/|\/pkg\/mod\/|\/src\/(runtime|sync|testing)\/|\/rustc\//;
+
+/** Returns the innermost line of a stack trace that does not seem to be a library's. */
+export function findFailingLine(output: readonly string[]): string | undefined {
+  const frames = output.filter(
+    (line) => /^\s/.test(line) && FRAME.test(line) && !LIBRARY_FRAME.test(line),
+  );
+  // Only Python lists the innermost call last.
+  const innermost = frames.findLast((line) => line.includes('File "')) ?? frames[0];
+  return innermost && FRAME.exec(innermost)!.slice(1).join(':');
+}
+
 /** Every exception or exit has the id `assertion`, but few come from one. */
 export const describeFailing = (message: string): string =>
   /assert/i.test(message) ? 'fails an assertion' : 'stops with an error';

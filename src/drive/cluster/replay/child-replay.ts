@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import type { ClusterFinding } from '../report/finding.js';
 import type { CommandSubject } from '../threads/task.js';
+import { asUnrecorded } from './final-replay.js';
 
 export interface ReplayTask {
   readonly findings: readonly ClusterFinding[];
@@ -19,6 +20,8 @@ const SCRIPT = fileURLToPath(new URL(`./child${extname(import.meta.url)}`, impor
 
 /** Docker kills a process ten seconds after its signal, and the report must be out by then. */
 const MAX_WAIT_MS = 7000;
+
+const TOO_SLOW = 'source lines, states and printed lines, because the test was interrupted';
 
 /** Like `recordFindings`, but says in each finding if its replay has taken too long. */
 export function recordInChildProcess(
@@ -33,10 +36,8 @@ export function recordInChildProcess(
     maxBuffer: Infinity,
   });
   if (status === 0) return deserialize(stdout) as ClusterFinding[];
-  const notRecorded = 'lines, states and printed lines, because the test was interrupted';
   return findings.map((finding) => ({
-    ...finding,
-    notRecorded,
-    ...(finding.shortRun && { shortRun: { ...finding.shortRun, notRecorded } }),
+    ...asUnrecorded(finding, TOO_SLOW),
+    ...(finding.shortRun && { shortRun: asUnrecorded(finding.shortRun, TOO_SLOW) }),
   }));
 }

@@ -5,6 +5,7 @@
 
 import { isSameJson } from '../../../base/objects.js';
 import {
+  type LivenessCheck,
   type RecordedStep,
   actingNode,
   cutOf,
@@ -29,10 +30,12 @@ import {
 import { signatureOfUncaught } from '../recording/uncaught.js';
 import type { ClusterFinding } from '../report/finding.js';
 import { type ProgramEffects, withProgramLines } from '../report/program-lines.js';
+import type { DrivenCluster } from '../run/cluster.js';
 import { type NodeHosts, delegateTo, openHosts, withOutcomesOnly } from '../run/hosts.js';
 import { withSortedOutput } from '../run/output-order.js';
 import { stepsOf } from '../run/steps.js';
 import type { CommandSubject } from '../threads/task.js';
+import { type CheckStep, withNotes } from './last-actions.js';
 
 /** Connects to a node whose stderr goes to `printed`. */
 export type ConnectPrinting = (printed: PrintedLines) => Connection;
@@ -47,6 +50,8 @@ const MAX_RECORDED_CHARS = 4_000_000;
 const MAX_REPLAY_MS = 10_000;
 /** Enough for a failed liveness check to show what the nodes make of its first request. */
 const RECORDED_CHECK_STEPS = 60;
+/** Enough for a busy cluster to repeat itself. */
+const WATCHED_STALL_STEPS = 500;
 
 const DIFFERENT_RUN = 'states and printed lines, because the nodes did not repeat this run';
 
@@ -76,7 +81,7 @@ async function withFinalReplay(
   finding: ClusterFinding,
   setup: ReplaySetup,
 ): Promise<ClusterFinding> {
-  const unrecorded = { ...finding, notRecorded: DIFFERENT_RUN };
+  const unrecorded = asUnrecorded(finding, DIFFERENT_RUN);
   if (finding.differs !== undefined) return unrecorded;
   const printed = new PrintedLines();
   let stateError: DriverError;
@@ -105,6 +110,28 @@ async function withFinalReplay(
   );
 }
 
+/** A program's messages can be decoded without a replay. */
+export const asUnrecorded = (finding: ClusterFinding, notRecorded: string): ClusterFinding =>
+  withLines({ ...finding, notRecorded }, [], []);
+
+/** `effects` belong to the starts and the first steps. */
+function withLines(
+  finding: ClusterFinding,
+  effects: readonly ProgramEffects[],
+  checkSteps: readonly CheckStep[],
+): ClusterFinding {
+  const { start = [], steps = [], lastActions } = finding;
+  const stepCount = start.length + steps.length;
+  const noted = withProgramLines([...start, ...steps, ...checkSteps], [...effects, ...checkSteps]);
+  const notedCheck = noted.slice(stepCount);
+  return {
+    ...finding,
+    start: noted.slice(0, start.length),
+    steps: noted.slice(start.length, stepCount),
+    ...(lastActions && { lastActions: lastActions.map((action) => withNotes(action, notedCheck)) }),
+  };
+}
+
 /**
  * The finding may have another reading of a cut step, which also renumbers later events. A fault's
  * text may name a temporary file.
@@ -121,6 +148,8 @@ class FinalReplay {
   /** Those of the latest answer. */
   private latestEffects: ProgramEffects = {};
   private recordedChars = 0;
+  private isInCheck = false;
+  private readonly checkSteps: CheckStep[] = [];
 
   constructor(
     private readonly hosts: NodeHosts,
@@ -172,22 +201,34 @@ class FinalReplay {
       return undefined;
     const next = actions[this.observations.length - nodes];
     if (next?.do === 'quiet' && finding.rule === 'stuck') {
+      this.isInCheck = true;
       const phase = harness.livenessPhaseAt(next.node, cluster, RECORDED_CHECK_STEPS);
       await runLivenessPhase(cluster, { ...phase, ...next });
       this.latestEffects = {};
       await this.observe(null);
+      if (this.isProgram) await this.watchStall(harness, cluster, next);
     }
     const recorded = [...start, ...steps].map((step, index) => ({
       ...step,
       ...this.observations[index],
     }));
-    const observed = this.isProgram ? withProgramLines(recorded, this.effects) : recorded;
-    return {
+    const replayed = {
       ...finding,
-      start: observed.slice(0, nodes),
-      steps: observed.slice(nodes),
+      start: recorded.slice(0, nodes),
+      steps: recorded.slice(nodes),
       ...(notRecorded !== undefined && { notRecorded }),
     };
+    return this.isProgram ? withLines(replayed, this.effects, this.checkSteps) : replayed;
+  }
+
+  /** Goes on with the liveness check, to see the lines of whatever the nodes keep doing. */
+  private async watchStall(
+    harness: ClusterHarness,
+    cluster: DrivenCluster,
+    check: LivenessCheck,
+  ): Promise<void> {
+    const phase = harness.livenessPhaseAt(check.node, cluster, WATCHED_STALL_STEPS);
+    await runLivenessPhase(cluster, { ...phase, ...check });
   }
 
   private createHarness(nodes: number): ClusterHarness {
@@ -202,7 +243,13 @@ class FinalReplay {
         if (this.observations.length < nodes) await this.observe(body.node);
         return answer;
       },
-      callNode: async (node, body) => this.takeEffects(await this.hosts.callNode(node, body)),
+      callNode: async (node, body) => {
+        const answer = this.takeEffects(await this.hosts.callNode(node, body));
+        const { out = [], lines = [] } = this.latestEffects;
+        if (this.isInCheck)
+          this.checkSteps.push({ node, out, lines, ...('timer' in body && { timer: body.timer }) });
+        return answer;
+      },
     };
     return new ClusterHarness(hosts, this.setup.disks, CLUSTER_DEFAULTS, { followsSavedRun: true });
   }

@@ -9,6 +9,7 @@ import type { HelloAnswer, NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { Terms } from '../../terms.js';
 import { driveClusterModule } from '../drive.js';
+import type { NodeFailure } from '../node-failure.js';
 import { describeFailing } from '../recording/node-failure.js';
 import { reportOnFailures } from '../testing/reports.js';
 import { FailureTriage } from '../triage/triage.js';
@@ -281,3 +282,20 @@ test.each([
     expect([findings[0]?.rule, next.join().includes('orTimeout')]).toEqual(['stuck', isNamed]);
   },
 );
+
+test('a failure without its schedule names its error and line, and no step', async () => {
+  const createNode: NodeModule['createNode'] = ({ nodes }) => ({
+    propose: () => {
+      if (nodes.length === 3) throw new Error('three nodes');
+      return { events: [{ kind: 'decided', value: 'unproposed' }] };
+    },
+    deliver: () => undefined,
+  });
+  const { report } = (await driveClusterModule({ createNode }, 'nodes', SMALL).catch(
+    (error: unknown) => error,
+  )) as NodeFailure;
+  const other = describeClusterReport(report!).join('\n').split('Other violations:\n')[1];
+  expect(other).toMatch(
+    /^.* stops with an error at advice\.test\.ts:\d+: .*three nodes \(--verbose/,
+  );
+});

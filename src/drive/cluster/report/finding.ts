@@ -8,6 +8,7 @@ import {
 } from '../../../../model/rules/rules.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import type { Finding } from '../../../check/rules/finding.js';
+import type { NotedAction } from '../../../report/schedule/schedule-history.js';
 import type { NodeAction, RunClocks, RunSetup } from '../../../schedule/schedule.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { Laggard } from '../progress/replica-positions.js';
@@ -103,7 +104,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   /** For a cluster that completes requests: the replica that does not catch up. */
   readonly laggard?: Laggard;
   /** The last distinct actions of a failed liveness check, or the messages that a laggard keeps exchanging. */
-  readonly lastActions?: readonly NodeAction[];
+  readonly lastActions?: readonly NotedAction[];
   /** Why the steps lack some of the nodes' states or printed lines. */
   readonly notRecorded?: string;
   readonly shrinking?: Shrinking;
