@@ -41,7 +41,7 @@ function statedReasonOf(error: DriverError): string | undefined {
 export const assertionMessageOf = (error: DriverError): string =>
   statedReasonOf(error) ?? error.message.split('\n')[0]!;
 
-/** A call in a stack trace: Python's `File "a.py", line 7`, or else `a.go:7`. */
+/** A call in a stack trace: Python's `File "NAME", line 7`, or else `NAME:7`. */
 const FRAME = /([^\s/\\("]+\.[a-z]+)(?:", line |:)(\d+)/;
 const LIBRARY_FRAME =
   /\/lib\/python|-packages\/|node_modules|node:|\bjava\.\w+\/|\/pkg\/mod\/|\/src\/(runtime|sync|testing)\/|\/rustc\//;
