@@ -60,6 +60,16 @@ const LATE: Facts = {
   results: { coverage: { ...COVERAGE, wasCutShort: true }, requiredRuns: 600 },
 };
 
+test('a deviation in a second suite does not excuse too few runs in the first', async () => {
+  const thin = { ...(await suiteWith({ reached: { evidenceRuns: 0 } })), failures: [] };
+  const second = await suiteWith({});
+  const [failure] = second.failures;
+  const finding = { ...failure!.finding!, verdict: 'deviates', severity: 'deviation' } as const;
+  const report = reportOnTwoSuites(thin, { ...second, failures: [{ ...failure!, finding }] });
+  expect(report).toMatchObject({ verdict: 'inconclusive', tooLittleEvidence: true });
+  expect(report.findings).toHaveLength(1);
+});
+
 test('a stall that a failed assertion left unconfirmed is not put down to time', async () => {
   const throwing: NodeModule = {
     createNode: () => ({ propose: () => assert.fail('broken'), deliver: () => undefined }),
