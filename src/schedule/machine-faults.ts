@@ -22,8 +22,8 @@ export interface MetFault {
   readonly fault: MachineFault;
   readonly text: string;
   readonly damage?: Damage;
-  /** Set if shrinking has run to its end, and no milder fault in this one's place has failed. */
-  readonly isNeeded?: true;
+  /** Set if no milder fault in this one's place has failed. It is `shown` if shrinking has run to its end. */
+  readonly need?: 'shown' | 'likely';
 }
 
 /** Any action of a schedule. Only an input or a crash has faults. */

@@ -35,6 +35,9 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
   PROGRAM_UNSUPPORTED: 'Make that change, and run this command again.',
 };
 
+const ADAPTER_MISTAKE_HINT =
+  'Fix that error in the adapter. If a call has returned nothing or an error reply, check for that, and raise another error.';
+
 /** The state of the adapter session at the time of an error. */
 export interface DriverErrorContext {
   /** The last command sent, as a line of JSON. */
@@ -101,7 +104,7 @@ export class DriverError extends Error {
     this.message = this.isHostLimit
       ? this.reported
       : `The adapter has failed with ${this.reported}`;
-    this.hint = this.isHostLimit ? LAYER_LIMIT_HINT : 'Fix that error in the adapter.';
+    this.hint = this.isHostLimit ? LAYER_LIMIT_HINT : ADAPTER_MISTAKE_HINT;
     this.hidesCommand = true;
   }
 }

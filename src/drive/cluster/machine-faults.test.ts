@@ -186,10 +186,8 @@ describe('shrinking', () => {
       await shrink(['no-lock'], pausedAt(2)),
       await shrink(['no-lock'], pausedAt(2), 1),
     ];
-    expect(finished).toMatchObject([{ damage: 'race', isNeeded: true }]);
-    expect(stopped.map(({ damage, isNeeded }) => [damage, isNeeded])).toEqual([
-      ['race', undefined],
-    ]);
+    expect(finished).toMatchObject([{ damage: 'race', need: 'shown' }]);
+    expect(stopped.map(({ damage, need }) => [damage, need])).toEqual([['race', 'likely']]);
   });
 
   test('replaces a kill that only loses a message', async () => {
@@ -294,6 +292,11 @@ describe('a search', { tags: 'long', timeout: 120_000 }, () => {
   test('claims no need if shrinking has stopped early', async () => {
     const text = textOf(await search(['no-sync'], 40, {}, 2));
     expect(text).toMatch(/stopped at its run limit.*The cause may be a power failure/);
+  });
+
+  test('still suspects a refused connection if shrinking has stopped early', async () => {
+    const text = textOf(await search(['failed-send'], 600, {}, 2));
+    expect(text).toMatch(/stopped at its run limit.*The cause may be a refused connection/);
   });
 
   test('spares a program that assumes no power failure, and says so', async () => {

@@ -89,7 +89,7 @@ export const formatWholeAction = (action: NotedAction): string => formatAction(a
 
 /** A program's timers have ids such as "interval-1", so their lines name them if they are known. */
 const nameTimer = ({ timer, node, setAt }: NotedAction & { do: 'fire' }): string =>
-  `${setAt?.join(' and ') ?? JSON.stringify(timer)} of ${node}`;
+  `${setAt?.join('+') ?? JSON.stringify(timer)} of ${node}`;
 
 /** Lists the timers that these actions fire, for example `"tick" of n1 (3 times)`. */
 export function listTimers(actions: readonly NotedAction[]): string {

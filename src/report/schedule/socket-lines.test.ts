@@ -572,7 +572,7 @@ describe('a timer whose line is known', () => {
 
   it('is counted apart from others that have had its id', () => {
     expect(bodyOf([request, timer('a:1'), timer('a:2', 'a:3'), timer('a:1')])).toEqual([
-      '2-4. fire 3 timers: a:1 of n1 (2 times), a:2 and a:3 of n1',
+      '2-4. fire 3 timers: a:1 of n1 (2 times), a:2+a:3 of n1',
     ]);
   });
 });

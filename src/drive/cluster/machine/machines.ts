@@ -31,6 +31,8 @@ export interface CutPoint extends NodeSync {
   readonly place?: string;
   /** True if that operation refills a file which the step has emptied or taken away. */
   readonly isGap?: boolean;
+  /** True if the step has sent its reply by then. */
+  readonly followsReply?: boolean;
   /** The kind of the reply that the step has sent, if a sync is still to come. */
   readonly unsyncedReply?: string;
 }
@@ -66,20 +68,21 @@ function listCutPoints(
     const isGap = ['create', 'write', 'rename'].includes(kind) && emptied.delete(to);
     if (kind === 'create') created.add(path);
     if (['truncate', 'remove', 'rename'].includes(kind) && !created.has(path)) emptied.add(path);
-    const isLate = replyKind !== undefined && out === replies.length && index <= lastSync;
+    const followsReply = replyKind !== undefined && out === replies.length;
     return {
       out,
       events,
       place: `${kind} ${at}`,
       isGap,
-      ...(isLate && { unsyncedReply: replyKind }),
+      followsReply,
+      ...(followsReply && index <= lastSync && { unsyncedReply: replyKind }),
     };
   });
 }
 
 export class Machines {
   /** Set by the shrinker, once it has tried this run with milder faults in vain. */
-  areFaultsNeeded = false;
+  need: MetFault['need'];
   private readonly metByStep = new Map<number, MetFault[]>();
   private readonly pauses = new Map<string, Pause>();
   private latestPoints: readonly CutPoint[] = [];
@@ -100,7 +103,8 @@ export class Machines {
 
   metIn(step: number): MetFault[] | undefined {
     const met = this.metByStep.get(step);
-    return this.areFaultsNeeded ? met?.map((each) => ({ ...each, isNeeded: true })) : met;
+    const { need } = this;
+    return need === undefined ? met : met?.map((each) => ({ ...each, need }));
   }
 
   /** Counts the faults so far, by their names in a report. A kill counts as a crash within a step. */
@@ -181,8 +185,7 @@ export class Machines {
   private precedesWriteAfterReply(before: number): boolean {
     const undone = this.latestPoints.slice(before - 1);
     return (
-      undone[0]?.unsyncedReply !== undefined &&
-      undone.some(({ place }) => !place!.startsWith('sync'))
+      undone[0]?.followsReply === true && undone.some(({ place }) => !place!.startsWith('sync'))
     );
   }
 

@@ -86,15 +86,15 @@ const MAX_SHOWN_PER_FAULT = 2;
 
 /** Returns undefined unless the finding shows that the fault has done damage. */
 function causeOf(
-  { fault, damage, isNeeded }: MetFault,
+  { fault, damage, need }: MetFault,
   index: number,
   { rule, actions, steps = [] }: ClusterFinding,
 ): Cause | undefined {
   if (fault === 'overlap') return sharesBallot(actions, steps, index) ? fault : undefined;
-  if (fault === 'refusal') return isNeeded && fault;
+  if (fault === 'refusal') return need && fault;
   if (fault !== 'join' && fault !== 'split') return damage;
   // Only the program knows its frames, so a cut one shows in what the program does with it.
-  return isNeeded || (rule === ASSERTION && index === steps.length - 1) ? fault : undefined;
+  return need || (rule === ASSERTION && index === steps.length - 1) ? fault : undefined;
 }
 
 const listMet = (finding: ClusterFinding) =>
@@ -113,16 +113,16 @@ export function describeNeededFaults(finding: ClusterFinding): string[] {
 
 export function adviseOnFaults(finding: ClusterFinding, hello: HelloAnswer): string[] {
   const met = listMet(finding);
-  const advice = met.flatMap(({ fault, cause, isNeeded }) => {
+  const advice = met.flatMap(({ fault, cause, need }) => {
     if (cause === undefined) return [];
     const [what, fix] = CAUSES[cause];
     const { unless } = TEXTS[fault];
-    const claim = isNeeded ? `This failure needs ${what}.` : `The cause may be ${what}.`;
+    const claim = need === 'shown' ? `This failure needs ${what}.` : `The cause may be ${what}.`;
     return unless === undefined
       ? `${claim} ${fix}`
       : `${claim} ${fix} If the program assumes that ${unless}, add ${new Terms(hello).ruleOut(DECLARATIONS[fault]!)} to the adapter's options.`;
   });
-  const unexplained = met.findLast(({ fault, isNeeded }) => isNeeded && TEXTS[fault].milder);
+  const unexplained = met.findLast(({ fault, need }) => need === 'shown' && TEXTS[fault].milder);
   if (advice.length > 0 || unexplained === undefined) return [...new Set(advice)];
   const { step, fault } = unexplained;
   return [`Step ${step} shows no damage, but the failure goes away if ${TEXTS[fault].milder}`];

@@ -8,7 +8,9 @@ import type { FileOperation, NodeOutAnswer, SentMessage } from '../../../trace/w
 import { readableTextsOf } from '../readable/readable.js';
 
 /** The parts of a step's answer that name lines. */
-export type ProgramEffects = Partial<Pick<NodeOutAnswer, 'lines' | 'out' | 'files'>>;
+export interface ProgramEffects extends Partial<Pick<NodeOutAnswer, 'lines' | 'files'>> {
+  readonly out?: readonly SentMessage[];
+}
 
 /** Where a message was sent, or a timer set. */
 interface Call {

@@ -187,7 +187,8 @@ class Shrinker {
     if (this.runCount === 0) return;
     await this.removeKindsOfFault();
     const { machines } = this.run.cluster;
-    if (machines !== undefined) machines.areFaultsNeeded = this.result.stoppedBy === undefined;
+    const hasFinished = !this.isStopped && this.result.stoppedBy === undefined;
+    if (machines !== undefined) machines.need = hasFinished ? 'shown' : 'likely';
   }
 
   private get setup(): RunSetup {

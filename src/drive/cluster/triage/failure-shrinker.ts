@@ -281,7 +281,7 @@ export class FailureShrinker {
     if (actions.length < run.actions.length) {
       const confirmed = await harness.run(actions, 'consensus', true, shrunk.run.cluster.setup);
       const { machines } = confirmed.cluster;
-      if (machines) machines.areFaultsNeeded = shrunk.run.cluster.machines!.areFaultsNeeded;
+      if (machines) machines.need = shrunk.run.cluster.machines!.need;
       if (classifyFailure(confirmed) === 'stuck') return { ...shrunk, run: confirmed };
     }
     return { ...failure, shrinking: shrunk.shrinking };
