@@ -39,18 +39,24 @@ describe('a pause', () => {
 });
 
 test.each([
-  ['n3', 'ballot 1 value v6', true],
-  ['n3', 'ballot 2 value v6', false],
-  ['n3', 'ballot 1 value v', false],
+  [['n3'], 'ballot 1 value v6', true],
+  [['n3'], 'ballot 2 value v6', false],
+  [['n3'], 'ballot 1 value v', false],
   // Both requests may have been forwarded to a leader.
-  ['n2', 'ballot 1 value v6', false],
-])('a second request that sends %s "%s" shares a ballot: %s', (peer, text, isShared) => {
-  const send = (to: string, data: string) => ({
+  [['n2'], 'ballot 1 value v6', false],
+  // This may be a reply to n3, whose value it is.
+  [['n3'], 'ballot 1 value z', false],
+  [['n2', 'n3'], 'ballot 1 value z', true],
+])('a second request that sends %j "%s" shares a ballot: %s', (peers, text, isShared) => {
+  const send = (recipients: string[], data: string) => ({
     node: 'n1',
-    out: [{ to, message: { wire: { udp: btoa(data) } } }],
+    out: recipients.map((to) => ({ to, message: { wire: { udp: btoa(data) } } })),
   });
-  const actions = ['v', 'v6'].map((value): NodeAction => ({ do: 'propose', node: 'n1', value }));
-  expect(sharesBallot(actions, [send('n2', 'ballot 1 value v'), send(peer, text)], 1)).toBe(
-    isShared,
-  );
+  const actions: NodeAction[] = [
+    { do: 'propose', node: 'n3', value: 'z' },
+    { do: 'propose', node: 'n1', value: 'v' },
+    { do: 'propose', node: 'n1', value: 'v6' },
+  ];
+  const steps = [{}, send(['n2'], 'ballot 1 value v'), send(peers, text)];
+  expect(sharesBallot(actions, steps, 2)).toBe(isShared);
 });

@@ -66,8 +66,9 @@ export function findContestedFile(
 }
 
 /**
- * Two requests at one node have run into each other if it has sent two peers messages that differ
- * only in those requests' values, and so share a slot and a ballot.
+ * The request of this action has run into an earlier one if its node sends two peers messages that
+ * differ only in their values, and so share a slot and a ballot. A value that it has adopted from
+ * another node counts only in a broadcast, because a reply or a forwarded request has no ballot.
  */
 export function sharesBallot(
   actions: readonly NodeAction[],
@@ -75,21 +76,29 @@ export function sharesBallot(
   index: number,
 ): boolean {
   const from = actingNode(actions[index]!)!;
-  const requests = actions.flatMap((action, step) =>
-    action.do === 'propose' && action.node === from && step <= index
-      ? { step, value: String(action.value) }
-      : [],
+  const sent = steps.flatMap(({ node, out = [] }, step) =>
+    (node === from ? out : []).map(({ to, message }) => ({
+      step,
+      to,
+      text: dataOf({ from, to, message }).toString('latin1'),
+    })),
   );
-  const { value: own } = requests.pop()!;
-  const hasTwins = ({ step, value }: (typeof requests)[number]): boolean => {
-    const sent = steps
-      .slice(step)
-      .flatMap(({ node, out = [] }) => (node === from ? out : []))
-      .map(({ to, message }) => ({ to, text: dataOf({ from, to, message }).toString('latin1') }));
-    const [shorter, longer] = [value, own].toSorted((a, b) => a.length - b.length);
-    return Map.groupBy(sent, ({ text }) => text.replaceAll(longer!, '').replaceAll(shorter!, ''))
+  function hasTwins(requests: readonly NodeAction[], minPeers: number): boolean {
+    const values = requests
+      .flatMap((action) => (action.do === 'propose' ? String(action.value) : []))
+      .toSorted((a, b) => b.length - a.length);
+    const pattern = new RegExp(values.map((value) => RegExp.escape(value)).join('|'), 'g');
+    return Map.groupBy(sent, ({ text }) => text.replaceAll(pattern, ''))
       .values()
-      .some((alike) => alike.some((a) => alike.some((b) => a.to !== b.to && a.text !== b.text)));
-  };
-  return requests.some(hasTwins);
+      .some((alike) =>
+        alike.some(
+          ({ step, to, text }) =>
+            step >= index &&
+            alike.some((twin) => twin.to !== to && twin.text !== text) &&
+            new Set(alike.flatMap((each) => (each.text === text ? each.to : []))).size >= minPeers,
+        ),
+      );
+  }
+  const own = actions.slice(0, index + 1).filter((action) => actingNode(action) === from);
+  return hasTwins(own, 1) || hasTwins(actions, 2);
 }
