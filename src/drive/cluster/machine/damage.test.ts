@@ -60,3 +60,19 @@ test.each([
   const steps = [{}, send(['n2'], 'ballot 1 value v'), send(peers, text)];
   expect(sharesBallot(actions, steps, 2)).toBe(isShared);
 });
+
+test('two proposals for one peer share a ballot if each follows a promise', () => {
+  const datagram = (data: string) => ({ wire: { udp: btoa(data) } });
+  const values = ['x', 'y'];
+  const actions: NodeAction[] = [
+    ...values.map((value) => ({ do: 'propose', node: 'n1', value }) as const),
+    ...values.map(
+      () => ({ do: 'deliver', from: 'n2', to: 'n1', message: datagram('promise') }) as const,
+    ),
+  ];
+  const proposals = values.map((value) => ({
+    node: 'n1',
+    out: [{ to: 'n2', message: datagram(`ballot 1 ${value}`) }],
+  }));
+  expect(sharesBallot(actions, [{}, {}, ...proposals], 1)).toBe(true);
+});

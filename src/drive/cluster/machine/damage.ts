@@ -66,9 +66,10 @@ export function findContestedFile(
 }
 
 /**
- * The request of this action has run into an earlier one if its node sends two peers messages that
- * differ only in their values, and so share a slot and a ballot. A value that it has adopted from
- * another node counts only in a broadcast, because a reply or a forwarded request has no ballot.
+ * The request of this action has run into an earlier one if its node sends two messages that differ
+ * only in their values, and so share a slot and a ballot. Forwarded requests and replies would pass
+ * for such twins, so two for one peer must each follow a message, and another node's value counts
+ * only in a broadcast.
  */
 export function sharesBallot(
   actions: readonly NodeAction[],
@@ -83,6 +84,10 @@ export function sharesBallot(
       text: dataOf({ from, to, message }).toString('latin1'),
     })),
   );
+  const followsMessage = (step: number, action = actions[step]!): boolean =>
+    action.do === 'deliver' && dataOf(action).length > 0;
+  const areApart = (a: (typeof sent)[number], b: typeof a): boolean =>
+    a.to !== b.to || (a.step !== b.step && followsMessage(a.step) && followsMessage(b.step));
   function hasTwins(requests: readonly NodeAction[], minPeers: number): boolean {
     const values = requests
       .flatMap((action) => (action.do === 'propose' ? String(action.value) : []))
@@ -92,10 +97,11 @@ export function sharesBallot(
       .values()
       .some((alike) =>
         alike.some(
-          ({ step, to, text }) =>
-            step >= index &&
-            alike.some((twin) => twin.to !== to && twin.text !== text) &&
-            new Set(alike.flatMap((each) => (each.text === text ? each.to : []))).size >= minPeers,
+          (one) =>
+            one.step >= index &&
+            alike.some((twin) => twin.text !== one.text && areApart(one, twin)) &&
+            new Set(alike.flatMap((each) => (each.text === one.text ? each.to : []))).size >=
+              minPeers,
         ),
       );
   }

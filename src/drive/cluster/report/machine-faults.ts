@@ -86,21 +86,28 @@ const MAX_SHOWN_PER_FAULT = 2;
 
 /** Returns undefined unless the finding shows that the fault has done damage. */
 function causeOf(
-  { fault, damage, need }: MetFault,
+  { fault, damage }: MetFault,
   index: number,
   { rule, actions, steps = [] }: ClusterFinding,
 ): Cause | undefined {
   if (fault === 'overlap') return sharesBallot(actions, steps, index) ? fault : undefined;
-  if (fault === 'refusal') return need && fault;
   if (fault !== 'join' && fault !== 'split') return damage;
   // Only the program knows its frames, so a cut one shows in what the program does with it.
-  return need || (rule === ASSERTION && index === steps.length - 1) ? fault : undefined;
+  return rule === ASSERTION && index === steps.length - 1 ? fault : undefined;
 }
 
-const listMet = (finding: ClusterFinding) =>
-  (finding.steps ?? []).flatMap(({ met = [] }, index) =>
+function listMet(finding: ClusterFinding) {
+  const all = (finding.steps ?? []).flatMap(({ met = [] }, index) =>
     met.map((each) => ({ ...each, step: index + 1, cause: causeOf(each, index, finding) })),
   );
+  if (all.some(({ cause }) => cause !== undefined)) return all;
+  // Only trials can blame a socket, and they may fail by accident, so visible damage comes first.
+  return all.map((each) => {
+    const { fault, need } = each;
+    const isAtSocket = fault === 'refusal' || fault === 'join' || fault === 'split';
+    return { ...each, cause: need && isAtSocket ? fault : undefined };
+  });
+}
 
 /** Lists the faults that have done damage. The others are steps like any other. */
 export function describeNeededFaults(finding: ClusterFinding): string[] {

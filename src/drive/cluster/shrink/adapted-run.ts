@@ -8,7 +8,7 @@
 
 import { isSameJson } from '../../../base/objects.js';
 import { type Envelope, type NodeAction, actingNode } from '../../../schedule/schedule.js';
-import type { DrivenCluster } from '../run/cluster.js';
+import type { DrivenCluster, PendingTimer } from '../run/cluster.js';
 import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers/timers.js';
 import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
@@ -88,6 +88,8 @@ export class AdaptedRun {
   private readonly links = new Map<string, SentMessage[]>();
   /** For each link, the origins of the messages that the planned steps use. */
   private readonly usedOrigins = new Map<string, Set<number>>();
+  /** Such as a back-off, which now has another number than the planned one. */
+  private readonly timersAfterTimeouts: PendingTimer[] = [];
   private currentId = START;
   private plannedId = START;
   private nextUnusedId: number;
@@ -140,15 +142,21 @@ export class AdaptedRun {
     const countPeers = (): number =>
       new Set(this.sentMessages.slice(firstSent).flatMap(({ to }) => (to === node ? [] : to))).size;
     const oldTimers = new Set(cluster.timersAt(node));
+    // A layer's own timers only repeat a segment.
+    const listNewTimers = (): PendingTimer[] =>
+      cluster
+        .timersAt(node)
+        .filter((each) => !oldTimers.has(each) && !each.timer.startsWith('tcp-'));
     yield* actions;
     for (let count = 0; count < countPeers(); count++) {
-      const timer = cluster.timersAt(node).find((each) => !oldTimers.has(each))?.timer;
-      if (timer === undefined) return;
+      const timer = listNewTimers()[0]?.timer;
+      if (timer === undefined) break;
       yield* this.attempt(cluster, {
         id: this.nextUnusedId++,
         action: { do: 'fire', node, timer },
       });
     }
+    this.timersAfterTimeouts.push(...listNewTimers());
   }
 
   private *attemptPlanned(
@@ -241,6 +249,13 @@ export class AdaptedRun {
   /** Where messages may be substituted, a missing timer is replaced by the only one of its kind. */
   private withPendingTimer(cluster: DrivenCluster, action: NodeAction): NodeAction {
     if (action.do !== 'fire' || !['substitute', 'burst'].includes(this.matching)) return action;
+    const renumbered = this.timersAfterTimeouts.find(
+      (each) =>
+        each.node === action.node &&
+        cluster.isPending(each) &&
+        timerNameOf(each.timer) === timerNameOf(action.timer),
+    );
+    if (renumbered !== undefined) return { ...action, timer: renumbered.timer };
     const ids = cluster.timersAt(action.node).map(({ timer }) => timer);
     if (ids.includes(action.timer)) return action;
     const substitutes = ids.filter((id) => timerNameOf(id) === timerNameOf(action.timer));

@@ -7,7 +7,7 @@ import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options/options.js';
 import { targetFor } from '../triage/failures.js';
-import { AdaptedRun } from './adapted-run.js';
+import { type Step, AdaptedRun } from './adapted-run.js';
 import { UserShrinkBudget } from './budget.js';
 import { shrinkSchedule } from './shrink.js';
 
@@ -53,7 +53,7 @@ test('idle firings are removed although each timer has a new id', async () => {
   ]);
 });
 
-test('a lost call times out for each peer in turn, and no later timer fires', async () => {
+test('a lost call times out for each peer in turn, and the back-off fires as planned', async () => {
   const harness = await createThreeNodeHarness({
     disks: 'names',
     createNode: () => {
@@ -61,16 +61,17 @@ test('a lost call times out for each peer in turn, and no later timer fires', as
       const callNext = () => {
         const to = peers.shift();
         return to === undefined
-          ? { timers: [{ id: 'retry' }] }
+          ? { timers: [{ id: 'sleep-3' }, { id: 'sleep-4' }] }
           : { out: [{ to, message: 'call' }], timers: [{ id: to }] };
       };
       return { deliver: () => undefined, propose: callNext, fire: callNext };
     },
   });
   const action: NodeAction = { do: 'propose', node: 'n1', value: 'x' };
-  const adapted = new AdaptedRun([{ id: 0, action, timesOut: true }], 'substitute');
+  const backOff: Step = { id: 1, action: { do: 'fire', node: 'n1', timer: 'sleep-1' } };
+  const adapted = new AdaptedRun([{ id: 0, action, timesOut: true }, backOff], 'substitute');
   const { actions } = await harness.run((cluster) => adapted.actionsFor(cluster), 'consensus');
-  expect(actions).toMatchObject([action, { timer: 'n2' }, { timer: 'n3' }]);
+  expect(actions).toMatchObject([action, { timer: 'n2' }, { timer: 'n3' }, { timer: 'sleep-3' }]);
 });
 
 const TICKS_PER_ROUND = 20;
