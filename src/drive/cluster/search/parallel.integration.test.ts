@@ -69,7 +69,7 @@ describe('drive --threads', () => {
   it('does not pass if a run fails only in a worker', () => {
     const { verdict, summary } = reportOf(drive('--threads 2', 'worker-decision'));
     expect(verdict).toBe('inconclusive');
-    expect(summary).toContain('run 0 failed in a worker thread');
+    expect(summary).toContain('run with id 0 failed in a worker thread');
   });
 
   it('does not let a deviation hide a run that fails only in a worker', () => {
