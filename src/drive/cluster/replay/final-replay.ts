@@ -81,8 +81,8 @@ async function withFinalReplay(
   finding: ClusterFinding,
   setup: ReplaySetup,
 ): Promise<ClusterFinding> {
-  const unrecorded = asUnrecorded(finding, DIFFERENT_RUN);
-  if (finding.differs !== undefined) return unrecorded;
+  const unrecorded = (): ClusterFinding => asUnrecorded(finding, DIFFERENT_RUN);
+  if (finding.differs !== undefined) return unrecorded();
   const printed = new PrintedLines();
   let stateError: DriverError;
   let hosts: NodeHosts | undefined;
@@ -93,10 +93,10 @@ async function withFinalReplay(
       printed,
       setup,
     );
-    return (await capturingConsole(printed, () => replay.record(finding))) ?? unrecorded;
+    return (await capturingConsole(printed, () => replay.record(finding))) ?? unrecorded();
   } catch (error) {
     if (!(error instanceof DriverError)) throw error;
-    if (!setup.asksForState || failedCommandOf(error).command !== 'state') return unrecorded;
+    if (!setup.asksForState || failedCommandOf(error).command !== 'state') return unrecorded();
     stateError = error;
   } finally {
     await hosts?.close();
