@@ -26,22 +26,16 @@ export const keepingFindings =
       },
     });
 
-export function asUnfinished<Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(
+export function asInterrupted<Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(
   report: Report,
-  reason: string,
+  signal: NodeJS.Signals,
 ): Report {
   const { verdict, tested, summary } = report;
+  const reason = `the test was interrupted by ${signal}`;
   return {
     ...report,
     verdict: decideVerdict({ impacts: impactsBehind(verdict), gaps: [reason], tested }),
     summary: `${summary}; ${reason}`,
+    interrupted: signal,
   };
 }
-
-export const asInterrupted = <Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(
-  report: Report,
-  signal: NodeJS.Signals,
-): Report => ({
-  ...asUnfinished(report, `the test was interrupted by ${signal}`),
-  interrupted: signal,
-});
