@@ -128,12 +128,39 @@ function findCampaignShapes(seen: Observations): string[] {
   return [...new Set(campaigns.flatMap((step) => seen.newsOf(step)))];
 }
 
-/** Without such events, a campaign is the first news. */
+/**
+ * Without such events, a campaign is the first news. But that may only forward a request, so the
+ * other news that a timer sends next counts too, and then replaces what went to just one node.
+ */
 function listFirstNews(seen: Observations): WatchedStep[] {
   const isRare = isRareHousekeeping(seen);
-  const isNews: StepTest = (step) =>
-    step.input !== 'deliver' && seen.newsOf(step).length > 0 && !isRare(step);
-  return listBeginnings(seen).flatMap((steps) => steps.find(isNews) ?? []);
+  const newsByBeginning = listBeginnings(seen).map((steps) =>
+    steps.filter(
+      (step) => step.input !== 'deliver' && seen.newsOf(step).length > 0 && !isRare(step),
+    ),
+  );
+  const first = newsByBeginning.flatMap((steps) => steps[0] ?? []);
+  const mayForward = first.filter(
+    (step) => step.fired === undefined || hasOneRecipient(seen, step),
+  );
+  const doubtfulShapes = new Set(mayForward.flatMap((step) => seen.newsOf(step)));
+  const isOtherNews: StepTest = (step) =>
+    step.fired !== undefined && seen.newsOf(step).some((shape) => !doubtfulShapes.has(shape));
+  const next = newsByBeginning.slice(1).flatMap((steps) => steps.find(isOtherNews) ?? []);
+  return next.length === 0
+    ? first
+    : [...first.filter((step) => !hasOneRecipient(seen, step)), ...next];
+}
+
+/** A node that calls its peers one by one reaches the others in later steps. */
+function hasOneRecipient(seen: Observations, step: WatchedStep): boolean {
+  const shapes = seen.newsOf(step);
+  const recipients = listBeginnings(seen)
+    .flat()
+    .filter(({ node }) => node === step.node)
+    .flatMap(({ sent, sentShapes }) => sent.filter((_, at) => shapes.includes(sentShapes[at]!)))
+    .map(({ to }) => to);
+  return new Set(recipients).size === 1;
 }
 
 function sendsOnlyInTrouble(seen: Observations): StepTest {

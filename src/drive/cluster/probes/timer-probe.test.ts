@@ -269,6 +269,58 @@ test.each([
   },
 );
 
+/** n3 leads from the start. The others forward requests, and campaign if they miss its heartbeats. */
+const forwardingLog = (recipients: readonly string[], outboxMs?: number): NodeModule => ({
+  profiles: ['multi'],
+  disks: 'names',
+  createNode({ node, nodes }) {
+    const timers = [node === 'n3' ? { id: 'beat', after: 50 } : { id: 'election', after: 300 }];
+    const send = (type: string, targets: readonly string[], value?: unknown) =>
+      targets.filter((to) => to !== node).map((to) => ({ to, message: { type, value } }));
+    let slot = 0;
+    let waiting: unknown;
+    const decide = (value: unknown) => ({ events: [{ kind: 'decided', slot: ++slot, value }] });
+    const forward = () => ({
+      out: send('forward', recipients, waiting),
+      timers: [{ id: 'resend', after: 120 }],
+    });
+    return {
+      start: () => ({ timers }),
+      propose(value) {
+        if (node === 'n3') return decide(value);
+        waiting = value;
+        return outboxMs === undefined ? forward() : { timers: [{ id: 'resend', after: outboxMs }] };
+      },
+      deliver({ type, value }: { type: string; value: unknown }, from) {
+        if (type === 'done') waiting = undefined;
+        if (type === 'forward' && node === 'n3')
+          return { ...decide(value), out: send('done', [from]) };
+        return type === 'beat' ? { timers } : undefined;
+      },
+      fire(id) {
+        if (id === 'resend') return waiting === undefined ? {} : forward();
+        return { timers, out: send(id === 'beat' ? 'beat' : 'elect', nodes) };
+      },
+    };
+  },
+});
+
+test.each([
+  ['to the leader', ['n3'], undefined, false],
+  ['through an outbox', ['n3'], 120, false],
+  ['to all nodes', ['n2', 'n3'], undefined, true],
+])(
+  'a request that is forwarded %s does not hide the election timer',
+  async (_, recipients, outboxMs, isResendTimeout) => {
+    const [election, resend] = await rolesOf(forwardingLog(recipients, outboxMs), {
+      election: 300,
+      resend: 120,
+    });
+    expect(election).toBe('isTimeout');
+    expect(resend!.includes('isTimeout')).toBe(isResendTimeout);
+  },
+);
+
 test('stops before a back-off overflows', async () => {
   let after = 100;
   const module = logOf((decide) => ({
