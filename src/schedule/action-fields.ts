@@ -70,6 +70,9 @@ const CHECKS: Readonly<Record<FieldType, Check>> = {
     ({ value, nodes }) => Array.isArray(value) && value.every((group) => isListOf(group, nodes)),
   ),
   steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
+  ticks: optional(
+    mustBe('a number from 1 to 1000000', ({ value }) => isCount(value, 1_000_000) && value > 0),
+  ),
   ms: mustBe('a number of milliseconds', ({ value }) => isCount(value, 1e12)),
   flag: optional(mustBe('true or false', ({ value }) => typeof value === 'boolean')),
   version: optional(

@@ -18,6 +18,7 @@ export type FieldType =
   | 'operation'
   | 'groups'
   | 'steps'
+  | 'ticks'
   | 'ms'
   | 'flag'
   | 'version'
@@ -59,6 +60,8 @@ interface ActionKind<Action> {
 
 const unchanged = (): NodeFaults => ({});
 
+export const formatTicks = (ticks = 1): string => (ticks === 1 ? '' : ` (${ticks} times)`);
+
 const ON_MESSAGE = {
   fields: { from: 'node', to: 'node', message: 'json' },
   text: (action: NodeAction & Envelope, format: Formatters) =>
@@ -86,12 +89,13 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     shape: 'copy',
   },
   fire: {
-    fields: { node: 'node', timer: 'text' },
+    fields: { node: 'node', timer: 'text', ticks: 'ticks' },
     role: 'input',
     noun: 'timer',
     countedAs: null,
     shape: 'timer',
-    text: ({ timer, node }, format) => `fire timer ${format.value(timer)} of ${node}`,
+    text: ({ timer, node, ticks }, format) =>
+      `fire timer ${format.value(timer)} of ${node}${formatTicks(ticks)}`,
     faults: unchanged,
   },
   operate: {

@@ -1,11 +1,10 @@
 /** Formats the actions of a schedule and their messages. */
 
-import { plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../base/truncate-text.js';
-import { kindOfAction } from '../../schedule/actions.js';
+import { formatTicks, kindOfAction } from '../../schedule/actions.js';
 import type { Envelope } from '../../schedule/schedule.js';
 import { dataOf } from '../../schedule/segment.js';
 import type { NotedAction, NotedEnvelope } from './schedule-history.js';
@@ -94,15 +93,14 @@ const nameTimer = ({ timer, node, setAt }: NotedAction & { do: 'fire' }): string
 /** Lists the timers that these actions fire, for example `"tick" of n1 (3 times)`. */
 export function listTimers(actions: readonly NotedAction[]): string {
   const counts = new Map<string, number>();
-  for (const action of actions) if (action.do === 'fire') increment(counts, nameTimer(action));
-  return [...counts]
-    .map(([timer, times]) => (times === 1 ? timer : `${timer} (${plural(times, 'time')})`))
-    .join(', ');
+  for (const action of actions)
+    if (action.do === 'fire') increment(counts, nameTimer(action), action.ticks);
+  return [...counts].map(([timer, times]) => timer + formatTicks(times)).join(', ');
 }
 
 function formatAction(action: NotedAction, isWhole: boolean): string {
   if (action.do === 'fire' && action.setAt !== undefined)
-    return `fire timer ${nameTimer(action)}${isWhole ? ` (${JSON.stringify(action.timer)})` : ''}`;
+    return `fire timer ${nameTimer(action)}${isWhole ? ` (${JSON.stringify(action.timer)})` : ''}${formatTicks(action.ticks)}`;
   const format = (value: unknown): string =>
     truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
   function formatMessage(envelope: NotedEnvelope): string {

@@ -2,7 +2,7 @@
 
 import { plural } from '../../base/base.js';
 import { truncateText } from '../../base/truncate-text.js';
-import { type Envelope, type NodeAction, actingNode } from '../../schedule/schedule.js';
+import { type Envelope, type NodeAction, actingNode, countTicks } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
@@ -137,7 +137,10 @@ function arrange(
     const numbers = shown.slice(index, end);
     if (numbers.length < 2) return undefined;
     const timers = truncateText(listTimers(numbers.map(actionOf)), MAX_TEXT_CHARS);
-    return { numbers, text: `fire ${plural(numbers.length, 'timer')}: ${timers}` };
+    return {
+      numbers,
+      text: `fire ${plural(countTicks(numbers.map(actionOf)), 'timer')}: ${timers}`,
+    };
   }
 
   /** Joins the copies of a broadcast, if they get the same reply. */

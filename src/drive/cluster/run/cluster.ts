@@ -13,6 +13,7 @@ import {
   type Schedule,
   cutOf,
   keepsWrites,
+  withTicks,
 } from '../../../schedule/schedule.js';
 import type {
   DriveLinks,
@@ -46,6 +47,7 @@ import { type InFlightMessage, InFlight } from './in-flight.js';
 import { Membership } from './membership.js';
 import { withSortedOutput } from './output-order.js';
 import type { PhaseEnding } from './phase-ending.js';
+import { MAX_TICKS_PER_COMMAND, isSilentTick, splitTicks } from './ticks.js';
 
 export type { InFlightMessage, PendingTimer };
 
@@ -235,6 +237,11 @@ export class DrivenCluster {
 
   get canCutSteps(): boolean {
     return canCutSteps(this.hosts.caps);
+  }
+
+  /** True if many silent ticks cost little more than one. */
+  get takesTicks(): boolean {
+    return this.hosts.caps.ticks === true;
   }
 
   get canKeepWrites(): boolean {
@@ -491,11 +498,14 @@ export class DrivenCluster {
         const inFlight = this.isAllowed(action.do, action) ? this.messages.find(action) : undefined;
         return inFlight !== undefined && this.performOnMessage(action.do, inFlight);
       }
-      case 'fire':
-        return (
-          this.pendingTimers.expire(action.node, action.timer) &&
-          this.callNode(action.node, { command: 'fire', timer: action.timer })
-        );
+      case 'fire': {
+        const timer = this.pendingTimers.get(action.node, action.timer);
+        if (timer === undefined) return false;
+        this.pendingTimers.expire(action.node, action.timer);
+        return action.ticks === undefined
+          ? this.callNode(action.node, { command: 'fire', timer: action.timer })
+          : this.tick(timer, action.ticks, step);
+      }
       case 'wait': {
         const readingMs = this.pendingTimers.wait(action.node, action.ms);
         if (readingMs !== undefined && this.clocks !== undefined)
@@ -522,6 +532,36 @@ export class DrivenCluster {
         this.partitionGroupByNode = null;
         return true;
     }
+  }
+
+  /**
+   * Fires an expired timer until it has an effect. A layer takes many silent firings in one command,
+   * and any other node one by one. ticks.test.ts compares both with single actions.
+   */
+  private async tick(first: PendingTimer, maxTicks: number, step: number): Promise<boolean> {
+    const { node, timer: id, afterMs: period } = first;
+    const { pendingTimers } = this;
+    const faults = this.machines && this.askForFaults();
+    const expireAgain = (): boolean => {
+      pendingTimers.set(node, { id, after: period }, true);
+      return pendingTimers.expire(node, id);
+    };
+    let count = 0;
+    let answer: NodeAnswer;
+    do {
+      const ticks = Math.min(maxTicks - count, MAX_TICKS_PER_COMMAND);
+      const isBatch = ticks > 1 && this.takesTicks && pendingTimers.keepsPace(period, ticks);
+      const input = { timer: id, ...(faults && { faults }), ...(isBatch && { ticks, period }) };
+      const whole = await this.hosts.callNode(
+        node,
+        this.stamp(node, { command: 'fire', ...input }),
+      );
+      const [firedCount, last] = splitTicks(node, whole, isBatch ? ticks : 1);
+      for (let left = firedCount - 1; left > 0 && expireAgain(); left--) this.stamp(node, {});
+      [count, answer] = [count + firedCount, last];
+    } while (count < maxTicks && isSilentTick(answer, first) && expireAgain());
+    this.performedActions[step] = withTicks(this.performedActions[step]!, count);
+    return this.finishStep(node, answer, step);
   }
 
   private propose(

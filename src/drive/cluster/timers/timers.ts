@@ -132,6 +132,12 @@ export class Timers {
     return this.timersByNode.get(node)!.delete(id);
   }
 
+  /** True if each of so many further ticks will move its node's clock by exactly one period. */
+  keepsPace(periodMs: number, ticks: number): boolean {
+    const endMs = this.nowMs + ticks * periodMs;
+    return Number.isInteger(periodMs) && periodMs > 0 && endMs < MAX_SYNCHRONIZED_TIME_MS / 100;
+  }
+
   /**
    * Lets the nodes' clocks follow the simulated time, and returns true if that is a change. Only a
    * node knows how much of a delay is left on its clock, so all timers become due, and it asks again.
