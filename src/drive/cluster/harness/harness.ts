@@ -52,7 +52,7 @@ import {
   createRecorderFactory,
   declaredVerbatimOf,
 } from '../recording/trace-recorder.js';
-import { signatureOfUncaught, uncaughtError } from '../recording/uncaught.js';
+import { type RunToUncaught, signatureOfUncaught, uncaughtError } from '../recording/uncaught.js';
 import { hasEarlyFaults } from '../run/calm-start.js';
 import { DrivenCluster } from '../run/cluster.js';
 import type { NodeHosts } from '../run/hosts.js';
@@ -136,6 +136,8 @@ export class ClusterHarness {
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
   private usesPrecheck: boolean;
+  /** Holds the uncaught errors of runs with early faults, until a search has judged them. */
+  private readonly earlyStatistics = createStatistics();
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<string, ReturnType<typeof createRecorderFactory>>();
 
@@ -167,6 +169,17 @@ export class ClusterHarness {
   takeStatistics(): RunStatistics {
     const taken = { ...this.statistics };
     Object.assign(this.statistics, createStatistics());
+    return taken;
+  }
+
+  holdEarlyError(error: RunToUncaught): void {
+    addUncaught(this.earlyStatistics, error);
+  }
+
+  takeEarlyErrors(): RunToUncaught[] {
+    const { uncaught } = this.earlyStatistics;
+    const taken = [...uncaught.values()];
+    uncaught.clear();
     return taken;
   }
 
@@ -209,7 +222,10 @@ export class ClusterHarness {
           const { endsAtUncaught: wanted } = setup;
           if (wanted === true || wanted === signatureOfUncaught(uncaught.message))
             throw uncaughtError(uncaught);
-          addUncaught(this.statistics, { ...uncaught, actions: cluster.performedActions, setup });
+          const run = { ...uncaught, actions: cluster.performedActions, setup };
+          if (joining && hasEarlyFaults(cluster) && this.modes.followsSavedRun !== true)
+            this.holdEarlyError(run);
+          else addUncaught(this.statistics, run);
         },
       },
     );

@@ -63,7 +63,7 @@ async function timeNews(
 }
 
 /** Returns the error, if a node dies when it reaches nobody, or when its peers are slow to start. */
-async function findFatalError(harness: ClusterHarness): Promise<string | undefined> {
+export async function findFatalError(harness: ClusterHarness): Promise<string | undefined> {
   for (const departures of [{ arrives: () => false }, { onlyTimersOf: harness.nodes.at(-1)! }]) {
     const cluster = await createEarlyCluster(harness, harness.options.seed);
     let error: string | undefined;
@@ -93,7 +93,7 @@ async function requireReadyClients(harness: ClusterHarness, watched: DrivenClust
 /** Returns undefined if the nodes need no calm start, or cannot have one. Throws DriverError. */
 export async function watchJoining(
   harness: ClusterHarness,
-  mayHaveEarlyFaults = true,
+  seeksFatalError = true,
 ): Promise<Joining | undefined> {
   let calmMs = 0;
   let usualCount = Infinity;
@@ -115,6 +115,6 @@ export async function watchJoining(
     calmMs = Math.max(calmMs, calmAfter(joinedMs));
   }
   if (calmMs === 0) return undefined;
-  const fatalError = mayHaveEarlyFaults && (await findFatalError(harness));
+  const fatalError = seeksFatalError && (await findFatalError(harness));
   return { calmMsPerNode: calmMs / harness.nodes.length, ...(fatalError && { fatalError }) };
 }

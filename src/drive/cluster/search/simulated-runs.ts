@@ -100,6 +100,7 @@ export class SimulatedRuns {
       const exceptions = [...result.statistics.exercisedCounts.keys()].filter(isExceptionId);
       if (!exceptions.some(this.isLead)) {
         addStatistics(harness.statistics, result.statistics);
+        for (const error of result.earlyErrors) harness.holdEarlyError(error);
         return null;
       }
     }

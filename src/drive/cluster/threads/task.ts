@@ -8,6 +8,7 @@ import type { JudgedHello } from '../declarations/outcomes.js';
 import type { ClusterHarness } from '../harness/harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options/options.js';
 import type { RunStatistics } from '../progress/statistics.js';
+import type { RunToUncaught } from '../recording/uncaught.js';
 import type { NodeTraits } from '../run/traits.js';
 import { chooseMix, runNumberOf } from '../simulation/mix.js';
 
@@ -49,6 +50,7 @@ export interface WorkerResult {
   /** Null if the run passed. */
   readonly failingSchedule: Pick<Schedule, keyof RunSetup | 'actions'> | null;
   readonly statistics: RunStatistics;
+  readonly earlyErrors: readonly RunToUncaught[];
   /** The register operations that the worker used; null if one proved unsupported in this run. */
   readonly operationTypes: string | null;
 }
