@@ -37,6 +37,13 @@ export class StartAllowance {
     this.stepsBeforeStage = SHARE_OF_TEST * defaultRuns * USUAL_STEPS_PER_RUN;
   }
 
+  /** Takes over what is left after the probes that another suite has made for this one. */
+  continueFrom(other: StartAllowance): void {
+    this.stepsBeforeStage = other.stepsBeforeStage;
+    this.runsOfStage = [...other.runsOfStage];
+    for (const topic of other.unfinishedProbes) this.unfinishedProbes.add(topic);
+  }
+
   beginStage(): void {
     this.stepsBeforeStage -= this.stepsOfStage;
     this.runsOfStage = [];

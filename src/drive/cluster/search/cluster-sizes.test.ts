@@ -190,3 +190,39 @@ test.each([false, true])(
     expect([report.findings, sizes]).toEqual([[], [3]]);
   },
 );
+
+/** A program whose nodes greet each other. Returns how many runs it has started at each size. */
+async function countStarts(options: DriveClusterOptions, failingSize?: number) {
+  const module = nodeModule('right');
+  const starts: Record<number, number> = {};
+  const createNode: NodeModule['createNode'] = async (init) => {
+    const size = init.nodes.length;
+    if (init.node === 'n1') starts[size] = (starts[size] ?? 0) + 1;
+    const node = await module.createNode(init);
+    return {
+      start: () => ({ out: [{ to: 'n1', message: { kind: 'hello' } }] }),
+      propose(value) {
+        if (size === failingSize) throw new Error(`${size} nodes`);
+        return node.propose(value);
+      },
+      deliver: (message: { kind: string }, from) =>
+        message.kind === 'hello' ? undefined : node.deliver(message, from),
+      fire: (timer) => node.fire!(timer),
+    };
+  };
+  const program = { ...module, capabilities: { timers: true, sockets: true }, createNode };
+  await drive(program, { program: { buildWarnings: [] }, ...options });
+  return starts;
+}
+
+test('a program is probed only at its usual size, and only once', async () => {
+  const [usual, withHalves] = [await countStarts({ nodes: 3 }), await countStarts({})];
+  // Each of the two runs with equal halves is repeated, to test determinism.
+  expect(withHalves).toEqual({ 3: usual[3], 4: 4 });
+});
+
+test.each([3, 4])('a program that fails only among %i nodes is reported there', async (nodes) => {
+  await expect(countStarts({}, nodes)).rejects.toMatchObject({
+    report: { findings: [{ rule: 'assertion', nodes }] },
+  });
+});
