@@ -417,7 +417,10 @@ export class ClusterHarness {
     const quiet = { do: 'quiet', node: client, steps, ...outage } as const;
     const firstStep = cluster.performedActions.length;
     const mayCutOff = this.modes.postponesConfirmation === true || this.options.quietSteps === 0;
-    const phase = this.livenessPhaseAt(node, cluster, mayCutOff ? steps : Infinity);
+    // Most slow checks of a program end soon, and going on costs less than repeating a long run.
+    const goesOn = this.hosts.caps.sockets === true && this.options.quietSteps > 0;
+    const maxSteps = goesOn ? steps + Math.min(steps, firstStep) : steps;
+    const phase = this.livenessPhaseAt(node, cluster, mayCutOff ? maxSteps : Infinity);
     const isCutOff = (stepCount: number): boolean => phase.isCutOff(stepCount) || mustStop();
     const result = await runLivenessPhase(cluster, { ...phase, ...quiet, isCutOff });
     if (this.options.quietSteps > 0) addCheck(this.statistics, result);
