@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import type { ClusterHarness } from '../harness/harness.js';
 import { runWithoutRequests } from '../run/calm-start.js';
 import type { DrivenCluster } from '../run/cluster.js';
-import type { TimerRoles } from '../timers/timer-roles.js';
+import { type TimerRoles, UNWATCHED } from '../timers/timer-roles.js';
 import { serve } from './timer-probe.js';
 import { WatchedRun } from './watched-run.js';
 
@@ -59,7 +59,10 @@ export async function watchFiles(harness: ClusterHarness, timers: TimerRoles): P
       .filter(([path, digest]) => atStart.get(path) !== digest)
       .map(([path]) => basename(path));
   const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
-  await serve(harness, run);
+  // Nodes that complete no request would use up all attempts again.
+  const mayEndEarly = timers === UNWATCHED;
+  if (mayEndEarly) await serve(harness, run, undefined, 1);
+  if (!mayEndEarly || listWritten().length === 0) await serve(harness, run);
   if (listWritten().length === 0) await run.runFor(EFFORT_AFTER_DECISION);
   return [...new Set(listWritten())];
 }

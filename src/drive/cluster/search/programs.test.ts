@@ -192,7 +192,30 @@ describe('safety comes first', () => {
     expect(text).not.toContain('--max-seconds');
   });
 
-  test('so is one that runs out of time first', async () => {
+  test('it hears so before the first run, and only one stall is confirmed', async () => {
+    const texts: string[] = [];
+    const note = (text: string): void => void texts.push(text);
+    const options = { quietSteps: 5, schedules: 5, notify: note, progress: note };
+    const { findings } = await drive({ isMute: true }, options);
+    const [warning, firstRun] = ['check the adapter', 'scripted'].map((words) =>
+      texts.findIndex((text) => text.includes(words)),
+    );
+    expect([warning! >= 0, warning! < firstRun!]).toEqual([true, true]);
+    expect(findings).toMatchObject([
+      { actions: [{ do: 'quiet' }], shrinking: { originalActions: 1 } },
+    ]);
+  });
+
+  test.each([{}, { isMute: true, raises: atAccept }] as const)(
+    'a program with the habits %j gets no such warning',
+    async (habits) => {
+      const notices: string[] = [];
+      await drive(habits, { runs: 1, notify: (text) => notices.push(text) });
+      expect(notices.join()).not.toContain('check the adapter');
+    },
+  );
+
+  test('an adapter without decisions is told so even if time runs out first', async () => {
     const caps = { mayStoreNothing: true };
     const report = await drive({ isMute: true, caps }, { isLate: () => true });
     expect(report.next.join()).toMatch(/--max-seconds.*hands each request to the program/);

@@ -77,10 +77,19 @@ export class StuckSuspects {
     return isSuspect;
   }
 
+  /** If the first suspect's check fails by itself, no shorter schedule has to be confirmed after it. */
+  beginWithBareCheck(): void {
+    const [first] = this.pending;
+    if (first === undefined || first.schedule.actions.length === 1) return;
+    const schedule = { ...first.schedule, actions: first.schedule.actions.slice(-1) };
+    this.pending.unshift({ ...first, schedule, simulatedRun: undefined });
+  }
+
   /** Returns the suspects to check next, which are early ones only while nothing else is known. */
   private get next(): Suspect[] {
-    const isSettled = this.hasStuckRun || this.harness.reached.unjudgedChecks?.start !== undefined;
-    return this.hasPending || isSettled ? this.pending : this.early;
+    const { reached, traits } = this.harness;
+    const needsCalm = (reached.unjudgedChecks?.start ?? traits.joining?.fatalError) !== undefined;
+    return this.hasPending || this.hasStuckRun || needsCalm ? this.pending : this.early;
   }
 
   get hasNext(): boolean {
