@@ -58,8 +58,9 @@ export function readSchedule(text: string): Schedule | string {
     return '"defaultSettings" must be a list of names';
   if ('clocks' in data && !isClocks(data.clocks))
     return '"clocks" must have a "drift" of at least 0 and less than 1';
-  if ('calmMs' in data && !isCount(data.calmMs, 2 ** 31))
-    return '"calmMs" must be a number of milliseconds';
+  for (const name of ['calmMs', 'runAheadMs'])
+    if (name in data && !isCount(data[name], 2 ** 31))
+      return `"${name}" must be a number of milliseconds`;
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
   if (!isVerbatim(data.verbatim ?? true))
     return '"verbatim" must be true, or a list of keys and indexes';
@@ -110,6 +111,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
       settings: { ...rounded.settings, chosen: exact.settings.chosen ?? {} },
     }),
     ...(rounded.calmMs !== undefined && { calmMs: rounded.calmMs }),
+    ...(rounded.runAheadMs !== undefined && { runAheadMs: rounded.runAheadMs }),
     ...(rounded.defaultSettings && { defaultSettings: rounded.defaultSettings }),
     ...(rounded.clocks && { clocks: rounded.clocks }),
     ...(sortsOutput === true && { sortsOutput }),

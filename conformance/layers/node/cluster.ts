@@ -67,6 +67,10 @@ export class Cluster implements Layer {
     await this.running?.settle();
   }
 
+  isSilent(): boolean {
+    return Object.keys(this.running!.endStep()).length === 0;
+  }
+
   finish(): object {
     watchCommand(0);
     return this.running?.leave() ?? {};

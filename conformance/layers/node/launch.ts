@@ -116,7 +116,7 @@ function optionsOf(program: Partial<Program>): Options {
       mayStoreNothing: caps.crash === undefined,
       ...caps,
       // Node's own permissions confine the process, which can load no compiled code.
-      ...{ cluster: true, sockets: true, machineFaults: true, confined: true },
+      ...{ cluster: true, sockets: true, machineFaults: true, ticks: true, confined: true },
     },
   };
 }

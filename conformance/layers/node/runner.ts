@@ -28,7 +28,7 @@ import { notify, terminal, writeLog } from './runtime/console.js';
 import { enterGlobals, leaveGlobals } from './runtime/globals.js';
 import { exitIfFailed, onUncaught } from './runtime/process.js';
 import { hasTimerBefore } from './runtime/timers.js';
-import { type Start, type Step, clientWork, setRunning } from './start.js';
+import { type Start, type Step, clientWork, findRunning, setRunning } from './start.js';
 
 /** node:http2 schedules its writes in C++, where they cannot be counted. */
 const QUIET_TURNS = 2;
@@ -60,9 +60,11 @@ export class Runner {
     this.store = new Store(start, this.node);
   }
 
+  /** Between the ticks of one command, the start's globals stay in place. */
   enter(step: Step): void {
     this.start.step = step;
     this.start.machine.stepCount++;
+    if (findRunning() === this.start) return;
     setRunning(this.start);
     startClock();
     enterGlobals();
@@ -178,8 +180,21 @@ export class Runner {
     );
   }
 
-  /** Ends the step, and returns the further fields of its answer. */
+  /** Like `endStep`, and puts the common globals back. */
   leave(): object {
+    const fields = this.endStep();
+    leaveGlobals();
+    setRunning(undefined);
+    writeLog();
+    return fields;
+  }
+
+  /** Returns the further fields of the step's answer. */
+  endStep(): object {
+    return (this.start.step.fields ??= this.takeFields());
+  }
+
+  private takeFields(): object {
     if (!this.awaitsInput()) {
       notePrintedRefusal();
       exitIfFailed();
@@ -192,9 +207,6 @@ export class Runner {
     const { error, uncaught, met, lines } = this.start.step;
     const showsLines =
       lines.length > 0 && Buffer.byteLength(JSON.stringify([files, lines])) <= room;
-    leaveGlobals();
-    setRunning(undefined);
-    writeLog();
     if (error !== undefined) return { error };
     const isUnready =
       !this.hasStarted && !this.start.hasEnded && !this.node.onRequest && !this.program?.put;

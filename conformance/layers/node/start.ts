@@ -43,6 +43,8 @@ export class Step {
   missingAddon: { readonly what: string; readonly stack: string | undefined } | undefined;
   /** Ends the test. */
   error: { message: string; hostLimit?: true } | undefined;
+  /** Set once the step has ended. */
+  fields: object | undefined;
 
   constructor(readonly faults: StepFaults = {}) {}
 }

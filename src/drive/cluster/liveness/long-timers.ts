@@ -33,6 +33,7 @@ export class LongTimers {
   private doubtfulChoice: PendingTimer | undefined;
   private lastHeartbeatStep = -Infinity;
   private skippedMs = 0;
+  private sharedTickCount = 0;
   private coveredWaitMs = 0;
   private waitsUntilMs = 0;
   private readonly startMs: number;
@@ -51,6 +52,11 @@ export class LongTimers {
     this.lastHeartbeatStep = step;
   }
 
+  /** The later steps fire one tick each, so the pace must count these as so many. */
+  noteTicks(ticksInStep: number): void {
+    this.sharedTickCount += ticksInStep - 1;
+  }
+
   /** A chosen timer need not fire, because the cluster may recover just before. */
   noteSkip(timer: PendingTimer): void {
     if (timer === this.doubtfulChoice) this.doubtfulSkip ??= timer;
@@ -64,7 +70,9 @@ export class LongTimers {
   ): PendingTimer | undefined {
     const { nowMs } = this.clock;
     const isSilent = steps - this.lastHeartbeatStep > SILENCE_STEPS;
-    const reachMs = (MAX_WAITING_STEPS * (nowMs - this.startMs - this.skippedMs)) / steps;
+    const reachMs =
+      (MAX_WAITING_STEPS * (nowMs - this.startMs - this.skippedMs)) /
+      (steps + this.sharedTickCount);
     for (const timer of timers) {
       const waitMs = Math.max(0, timer.dueTimeMs - nowMs);
       const isDoubtful = this.mayBeHousekeeping(timer);

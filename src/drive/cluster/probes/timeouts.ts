@@ -51,12 +51,14 @@ export function findTimeouts(
   });
   const kinds = [...work.filter(({ isDeferredWork }) => isDeferredWork), ...otherKinds];
   if (knowsNothing) return { ...UNWATCHED, kinds };
+  const timeoutMs = measureShortestTimeout(seen, campaigns);
   return {
     kinds,
     unknown,
     campaignShapes,
     chatterShapes: !isOpaque && campaignsAlone(seen, campaigns) ? chatterShapes : [],
     maxStepsPerWait: MAX_STEPS_PER_WAIT,
+    ...(timeoutMs < Infinity && { shortestTimeoutMs: timeoutMs }),
   };
 }
 
@@ -93,6 +95,15 @@ function countTicks(seen: Observations, campaigns: StepTest): Map<TimerKind | un
     }
   }
   return ticksByKind;
+}
+
+/** Returns Infinity if no timer has made a cut-off node campaign. */
+function measureShortestTimeout(seen: Observations, campaigns: StepTest): number {
+  const timeoutsMs = seen.cutOff.steps
+    .filter((step) => step.fired !== undefined && campaigns(step))
+    .map((step) => seen.chainOf(step, (link) => !campaigns(link)))
+    .map((chain) => chain.reduce((sum, { fired }) => sum + fired!.afterMs, 0));
+  return Math.min(...timeoutsMs);
 }
 
 /** What a timer of an idle cluster sends is a heartbeat if only one node sends it, and otherwise chatter. */

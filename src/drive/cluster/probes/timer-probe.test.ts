@@ -73,6 +73,30 @@ test('gives one tick every role, and knows the messages that mean nothing', asyn
   expect(chatterShapes).toHaveLength(1);
 });
 
+test.each(
+  sampleOf(2, [
+    ['one tick', oneTick(5)],
+    ['a polled outbox', TIMER_HABITS['a polled outbox']],
+    ['a tick that polls', combined(TIMER_HABITS['an outbox'], oneTick(5))],
+    ['silent housekeeping', housekeeping({ id: 'poll', after: 2 }, false)],
+  ] as const),
+)('learns the same roles of %s if ticks share an action', async (_, habit) => {
+  for (const module of [habit(raftModule('right')), habit(logModule())]) {
+    const seen = [];
+    for (const ticks of [false, true]) {
+      const capabilities = { ...module.capabilities, ticks };
+      const harness = await createThreeNodeHarness({ ...module, capabilities });
+      const { kinds } = (await watchTimers(harness))!;
+      seen.push({
+        roles: kinds.map((kind) => [kind.name, ROLES.filter((role) => Boolean(kind[role]))]),
+        actionCount: harness.latestSchedule.actions.length,
+      });
+    }
+    expect(seen[1]!.roles).toEqual(seen[0]!.roles);
+    expect(seen[1]!.actionCount).toBeLessThan(seen[0]!.actionCount);
+  }
+});
+
 test('tells the timers apart although all messages look alike', async () => {
   const habit = combined(
     TIMER_HABITS['frequent housekeeping'],

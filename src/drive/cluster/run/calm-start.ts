@@ -6,7 +6,7 @@
 import type { PendingTimer } from '../timers/timers.js';
 import type { InFlightMessage } from './in-flight.js';
 
-/** Saved schedules depend on this, and on the order of the steps. */
+/** Saved schedules depend on this, and on the order of the steps. Each tick counts. */
 const MAX_STEPS = 3000;
 
 interface SteppedCluster {
@@ -14,7 +14,7 @@ interface SteppedCluster {
   timersAt(node: string): readonly PendingTimer[];
   earliestTimer(): PendingTimer | undefined;
   applyToMessage(kind: 'deliver' | 'drop', message: InFlightMessage): boolean | Promise<boolean>;
-  apply(action: { do: 'fire'; node: string; timer: string }): Promise<boolean>;
+  fireAhead(timer: PendingTimer, endMs: number): Promise<number>;
 }
 
 interface Departures {
@@ -38,7 +38,7 @@ export async function runWithoutRequests(
     if (message !== undefined)
       await cluster.applyToMessage(arrives(message) ? 'deliver' : 'drop', message);
     else if (timer !== undefined && timer.dueTimeMs <= ms)
-      await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
+      left -= (await cluster.fireAhead(timer, ms)) - 1;
     else return;
     afterStep();
   }

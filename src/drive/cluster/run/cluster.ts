@@ -47,7 +47,7 @@ import { type InFlightMessage, InFlight } from './in-flight.js';
 import { Membership } from './membership.js';
 import { withSortedOutput } from './output-order.js';
 import type { PhaseEnding } from './phase-ending.js';
-import { MAX_TICKS_PER_COMMAND, isSilentTick, splitTicks } from './ticks.js';
+import { MAX_TICKS_PER_COMMAND, findSilentDelay, splitTicks } from './ticks.js';
 
 export type { InFlightMessage, PendingTimer };
 
@@ -115,6 +115,8 @@ export class DrivenCluster {
    * individual steps rather than as one action.
    */
   readonly performedActions: NodeAction[] = [];
+  /** The timers that the latest `fire` action has fired after its own. */
+  laterTicks: readonly PendingTimer[] = NONE;
   private readonly rawAnswers: NodeAnswer[] = [];
   /** The reasons that adapters gave for skipping inputs. */
   readonly skipReasons = new Set<string>();
@@ -190,7 +192,7 @@ export class DrivenCluster {
     this.namesRequests = wantsRequestIds(hosts.hello);
     this.messages = new InFlight(nodes, this.links.fifo === true);
     this.clocks = hosts.hello.clocks && drawClocks(nodes, setup.seed, hosts.hello.clocks.drift);
-    this.pendingTimers = new Timers(nodes, this.clocks);
+    this.pendingTimers = new Timers(nodes, this.clocks, setup.runAheadMs);
   }
 
   /** Starts the nodes. Like every method that calls them, it throws DriverError. */
@@ -412,6 +414,13 @@ export class DrivenCluster {
     return this.recordOnMessage(kind, inFlight) && this.performOnMessage(kind, inFlight);
   }
 
+  /** Fires a pending timer, with its silent ticks up to `endMs` that may run ahead. Returns their number. */
+  async fireAhead(pending: PendingTimer, endMs?: number): Promise<number> {
+    const ticks = this.pendingTimers.countTicksAhead(pending, endMs);
+    await this.apply(withTicks({ do: 'fire', node: pending.node, timer: pending.timer }, ticks));
+    return 1 + this.laterTicks.length;
+  }
+
   /** Duplicates a message that the cluster has handed out, if its link allows that. */
   copy(inFlight: InFlightMessage): InFlightMessage | undefined {
     return this.recordOnMessage('duplicate', inFlight)
@@ -502,6 +511,7 @@ export class DrivenCluster {
         const timer = this.pendingTimers.get(action.node, action.timer);
         if (timer === undefined) return false;
         this.pendingTimers.expire(action.node, action.timer);
+        this.laterTicks = NONE;
         return action.ticks === undefined
           ? this.callNode(action.node, { command: 'fire', timer: action.timer })
           : this.tick(timer, action.ticks, step);
@@ -536,31 +546,33 @@ export class DrivenCluster {
 
   /**
    * Fires an expired timer until it has an effect. A layer takes many silent firings in one command,
-   * and any other node one by one. ticks.test.ts compares both with single actions.
+   * and any other node one by one. programs/ticks.integration.test.ts has the comparison.
    */
   private async tick(first: PendingTimer, maxTicks: number, step: number): Promise<boolean> {
     const { node, timer: id, afterMs: period } = first;
     const { pendingTimers } = this;
     const faults = this.machines && this.askForFaults();
-    const expireAgain = (): boolean => {
-      pendingTimers.set(node, { id, after: period }, true);
-      return pendingTimers.expire(node, id);
+    const laterTicks: PendingTimer[] = (this.laterTicks = []);
+    const expireAgain = (after: number | undefined): boolean => {
+      if (after === undefined || laterTicks.length + 1 >= maxTicks) return false;
+      const next = pendingTimers.set(node, { id, after }, true);
+      return pendingTimers.expire(node, id) && laterTicks.push(next) > 0;
     };
-    let count = 0;
     let answer: NodeAnswer;
     do {
-      const ticks = Math.min(maxTicks - count, MAX_TICKS_PER_COMMAND);
+      const ticks = Math.min(maxTicks - laterTicks.length, MAX_TICKS_PER_COMMAND);
       const isBatch = ticks > 1 && this.takesTicks && pendingTimers.keepsPace(period, ticks);
       const input = { timer: id, ...(faults && { faults }), ...(isBatch && { ticks, period }) };
       const whole = await this.hosts.callNode(
         node,
         this.stamp(node, { command: 'fire', ...input }),
       );
-      const [firedCount, last] = splitTicks(node, whole, isBatch ? ticks : 1);
-      for (let left = firedCount - 1; left > 0 && expireAgain(); left--) this.stamp(node, {});
-      [count, answer] = [count + firedCount, last];
-    } while (count < maxTicks && isSilentTick(answer, first) && expireAgain());
-    this.performedActions[step] = withTicks(this.performedActions[step]!, count);
+      const [delaysMs, last] = splitTicks(first, whole, isBatch ? ticks : 1);
+      // The node has moved its clock by each delay, as if told so in `elapsed`.
+      for (const after of delaysMs) if (expireAgain(after)) this.stamp(node, {});
+      answer = last;
+    } while (expireAgain(findSilentDelay(answer, first)));
+    this.performedActions[step] = withTicks(this.performedActions[step]!, laterTicks.length + 1);
     return this.finishStep(node, answer, step);
   }
 

@@ -13,29 +13,31 @@ const NO_EFFECTS: ReadonlySet<string> = new Set(['id', 'timers', 'unsynced', 'un
 const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
-/** True if the node has done nothing but set the timer again, with the same delay. */
-export function isSilentTick(answer: NodeAnswer, { timer, afterMs }: PendingTimer): boolean {
+/** If the node has done nothing but set the timer again, with at most this delay, returns the new one. */
+export function findSilentDelay(
+  answer: NodeAnswer,
+  { timer, afterMs }: PendingTimer,
+): number | undefined {
   const { timers: [next, ...others] = [] } = answer as NodeOutAnswer;
-  return (
-    next?.id === timer &&
-    (next.after ?? 0) === afterMs &&
+  const { id, after = 0 } = next ?? {};
+  const isSilent =
     others.length === 0 &&
-    Object.entries(answer).every(([name, value]) => NO_EFFECTS.has(name) || isEmpty(value))
-  );
+    Object.entries(answer).every(([name, value]) => NO_EFFECTS.has(name) || isEmpty(value));
+  return isSilent && id === timer && after <= afterMs ? after : undefined;
 }
 
-/** Returns the number of firings, and the answer to the last. Throws DriverError. */
+/** Returns the delays of the firings after the first, and the answer to the last. Throws DriverError. */
 export function splitTicks(
-  node: string,
+  { node, afterMs }: Pick<PendingTimer, 'node' | 'afterMs'>,
   answer: NodeAnswer,
   maxTicks: number,
-): [ticks: number, last: NodeAnswer] {
-  const { ticks = 1, ...last } = answer as NodeOutAnswer;
-  if (ticks <= maxTicks) return [ticks, last];
+): [delaysMs: readonly number[], last: NodeAnswer] {
+  const { delays = [], ...last } = answer as NodeOutAnswer;
+  if (delays.length < maxTicks && delays.every((ms) => ms <= afterMs)) return [delays, last];
   throw new DriverError(
     'ADAPTER_INVALID_ANSWER',
-    `Node ${node} fired a timer ${ticks} times, but was asked for at most ${maxTicks}`,
+    `Node ${node} was asked for at most ${maxTicks} ticks of ${afterMs} ms, but lists the further delays ${delays.join(', ')}`,
     {},
-    'Fire a timer no more often than the "ticks" of the command, which are 1 by default.',
+    'Keep to the "ticks" and the "period" of the command.',
   );
 }

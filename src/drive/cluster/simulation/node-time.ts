@@ -1,12 +1,12 @@
 /**
  * Chooses the timers with which a node finishes its deferred work, and those with which time passes
- * at it. Each method yields timers, and the caller fires one before it asks for the next.
+ * at it. Each method yields firings, and the caller performs one before it asks for the next.
  */
 
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../run/cluster.js';
 import { findKind } from '../timers/timer-kinds.js';
-import type { TimerRole, TimerRoles } from '../timers/timer-roles.js';
+import { type TimerRole, type TimerRoles, TICK_SPANS } from '../timers/timer-roles.js';
 import { shapeIn } from './message-shape.js';
 
 /** A node's step, whose lists grow as further timers fire in it. */
@@ -16,7 +16,11 @@ interface Step {
   readonly fired: PendingTimer | undefined;
   readonly sent: readonly InFlightMessage[];
   readonly timers: readonly PendingTimer[];
+  readonly laterTicks: readonly PendingTimer[];
 }
+
+/** A timer, and the most ticks that it may have in one action. */
+export type Firing = readonly [timer: PendingTimer, ticks: number];
 
 interface Goal {
   /** Timers with a higher rank are tried first. */
@@ -106,19 +110,32 @@ export class NodeTime {
     return this.cluster.timersAt(node).some((timer) => this.roleOf(timer).isCounted);
   }
 
+  ticksPerStepOf(timer: PendingTimer): number {
+    return this.extendsSteps ? (this.roleOf(timer).ticksPerStep ?? 1) : 1;
+  }
+
+  /** Counts a step together with the silent ones that have preceded it in its first action. */
+  countSteps({ fired, laterTicks: { length } }: Step): number {
+    return length === 0 ? 1 : 1 + Math.floor(length / this.ticksPerStepOf(fired!));
+  }
+
   /** Returns the timer for which the node's work is left waiting. */
   heldWorkAt(node: string): PendingTimer | undefined {
     const timer = this.heldWorkByNode.get(node);
     return timer !== undefined && this.cluster.isPending(timer) ? timer : undefined;
   }
 
-  /** Yields the timers that belong to a step, so that policies see a node that answers at once. */
-  *restOf(step: Step): Generator<PendingTimer> {
+  /**
+   * Yields the firings that belong to a step, so that policies see a node that answers at once. It
+   * takes the number of ticks that each has had.
+   */
+  *restOf(step: Step): Generator<Firing, void, number> {
     const firedRole = step.fired && this.roleOf(step.fired);
     // Only an input's work is held, or a wait could not tell whether the node has campaigned.
     const mayHold = step.fired === undefined;
     if (mayHold && this.heldWorkAt(step.node)) return;
-    let ticksLeft = (firedRole?.ticksPerStep ?? 1) - 1;
+    const ticksPerStep = firedRole?.ticksPerStep ?? 1;
+    let ticksLeft = ticksPerStep - 1 - (step.laterTicks.length % ticksPerStep);
     let polledMs = step.input === 'fire' && firedRole?.polls ? Infinity : 0;
     for (let workCount = 0; workCount < MAX_WORK_TIMERS_PER_STEP;) {
       const timers = this.cluster.timersAt(step.node);
@@ -126,48 +143,71 @@ export class NodeTime {
         timers.find((timer) => this.roleOf(timer).isDeferredWork) ??
         timers.find((timer) => this.picksUpWork(timer, step, polledMs));
       if (work === undefined) {
-        if (ticksLeft-- === 0 || this.hasNews(step)) return;
+        if (ticksLeft === 0 || this.hasNews(step)) return;
         const tick = timers.find((timer) => this.roleOf(timer) === firedRole);
         if (tick === undefined) return;
-        yield tick;
+        ticksLeft -= yield [tick, ticksLeft];
       } else if (mayHold && this.faults?.holdsWork()) {
         this.heldWorkByNode.set(step.node, work);
         return;
       } else {
-        if (this.roleOf(work).polls) polledMs += work.afterMs || Infinity;
-        workCount++;
-        yield work;
+        const polls = this.countPolls(work, timers, polledMs);
+        const ticks = yield [work, Math.min(polls, MAX_WORK_TIMERS_PER_STEP - workCount)];
+        if (this.roleOf(work).polls) polledMs += ticks * work.afterMs || Infinity;
+        workCount += ticks;
       }
     }
   }
 
-  /** Yields timers until the node reaches the goal, and takes the step of each. Returns false if it does not. */
-  *until(
-    goal: TimeGoal,
-    node: string,
-    random: RandomChoices,
-  ): Generator<PendingTimer, boolean, Step> {
+  /** Yields firings until the node reaches the goal, and takes the step of each. Returns false if it does not. */
+  *until(goal: TimeGoal, node: string, random: RandomChoices): Generator<Firing, boolean, Step> {
     const { rank, choose } = GOALS[goal];
     const aside = goal === 'campaign' ? this.pickAside(node) : undefined;
-    if (aside !== undefined && this.reaches(goal, yield aside)) return true;
+    if (aside !== undefined && this.reaches(goal, yield [aside, this.ticksPerStepOf(aside)]))
+      return true;
     /** For a timer that was set during this wait, the steps in a row that led to it. */
     const depths = new Map<PendingTimer, number>();
-    for (let count = 0; count < this.roles.maxStepsPerWait; count++) {
+    for (let count = 0; count < this.roles.maxStepsPerWait;) {
       const timers = this.cluster
         .timersAt(node)
         .filter((timer) => (depths.get(timer) ?? 0) < this.roleOf(timer).maxSilentSteps);
       if (timers.length === 0) break;
       const ranks = timers.map((timer) => rank(this.roleOf(timer)));
       const topRank = Math.max(...ranks);
-      const timer = choose(
-        timers.filter((_, index) => ranks[index] === topRank),
-        random,
+      const choices = timers.filter((_, index) => ranks[index] === topRank);
+      const timer = choose(choices, random);
+      const depth = depths.get(timer) ?? 0;
+      const stepsLeft = Math.min(
+        this.roleOf(timer).maxSilentSteps - depth,
+        this.roles.maxStepsPerWait - count,
       );
-      const step = yield timer;
+      const step = yield [timer, this.countWaitingTicks(timer, choices.length > 1 ? 1 : stepsLeft)];
       if (this.reaches(goal, step)) return true;
-      for (const next of step.timers) depths.set(next, (depths.get(timer) ?? 0) + 1);
+      count += this.countSteps(step);
+      for (const next of step.timers) depths.set(next, depth + this.countSteps(step));
     }
     return false;
+  }
+
+  /** Returns the ticks of up to so many whole steps, as far as they stay well below a timeout. */
+  private countWaitingTicks(timer: PendingTimer, maxSteps: number): number {
+    const ticksPerStep = this.ticksPerStepOf(timer);
+    const spanMs = TICK_SPANS.wait * (this.roles.shortestTimeoutMs ?? 0);
+    const steps = timer.afterMs > 0 ? Math.floor(spanMs / (timer.afterMs * ticksPerStep)) : 1;
+    return ticksPerStep * Math.max(1, Math.min(steps, maxSteps));
+  }
+
+  /** Counts the firings in a row that may pick up work. Several polling timers take turns. */
+  private countPolls(
+    timer: PendingTimer,
+    timers: readonly PendingTimer[],
+    polledMs: number,
+  ): number {
+    const { polls } = this.roleOf(timer);
+    const isAlone = timers.every((other) => other === timer || !this.roleOf(other).polls);
+    return polls && isAlone && timer.afterMs > 0
+      ? Math.floor((polls.withinMs - polledMs) / timer.afterMs)
+      : 1;
   }
 
   private pickAside(node: string): PendingTimer | undefined {

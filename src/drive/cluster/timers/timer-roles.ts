@@ -3,6 +3,7 @@
  * so a wrong role wastes steps, but cannot cause a wrong verdict.
  */
 
+import type { RunSetup } from '../../../schedule/schedule.js';
 import type { TimerKind } from './timer-kinds.js';
 import { MAX_TICKS_PER_TIMEOUT } from './timers.js';
 
@@ -36,6 +37,28 @@ export interface TimerRoles {
   readonly chatterShapes: readonly string[];
   /** The most steps that one wait at a node takes. */
   readonly maxStepsPerWait: number;
+  /** The least time that has led a cut-off node to campaign. */
+  readonly shortestTimeoutMs?: number;
+}
+
+/** The shares of the shortest timeout that one action's ticks may cover. */
+export const TICK_SPANS = {
+  /** A fault can then still fall between two timeouts. */
+  wait: 1 / 2,
+  /** A leader may be early by so much and its follower ahead, and yet the heartbeat must come in time. */
+  runAhead: 1 / 6,
+};
+
+/** Lets ticks run ahead if some timer is short enough to gain from that. */
+export function runAheadFor({
+  kinds,
+  shortestTimeoutMs = 0,
+}: TimerRoles): Pick<RunSetup, 'runAheadMs'> {
+  const runAheadMs = Math.floor(TICK_SPANS.runAhead * shortestTimeoutMs);
+  const hasTicks = kinds.some(
+    ({ minMs, isDeferredWork }) => !isDeferredWork && minMs > 0 && 2 * minMs <= runAheadMs,
+  );
+  return hasTicks ? { runAheadMs } : {};
 }
 
 /** Without a probe, any timer may be the timeout or the heartbeat, and only the delays decide. */

@@ -49,11 +49,17 @@ export class Timers {
   private readonly magnitudesByName = new Map<string, Set<number>>();
   /** Each node's clock at its latest input, once the clocks follow the simulated time. */
   private readingsMs: Map<string, number> | undefined;
+  private readonly runAheadMs: number;
+  /** With `runAheadMs`, the due time of each node's latest timer, which may be after `nowMs`. */
+  private readonly reachedMs = new Map<string, number>();
 
+  /** Drifting clocks must keep their bound, so none of them runs ahead. */
   constructor(
     nodes: readonly string[],
     private readonly clocks?: DriftingClocks,
+    runAheadMs = 0,
   ) {
+    this.runAheadMs = clocks === undefined ? runAheadMs : 0;
     if (clocks !== undefined) this.readingsMs = new Map(nodes.map((node) => [node, 0]));
     this.timersByNode = new Map(nodes.map((node) => [node, new Map<string, PendingTimer>()]));
   }
@@ -97,7 +103,7 @@ export class Timers {
     const timer: PendingTimer = {
       node,
       timer: id,
-      dueTimeMs: this.nowMs + after / (this.clocks?.get(node)!.rate ?? 1),
+      dueTimeMs: this.timeAt(node) + after / (this.clocks?.get(node)!.rate ?? 1),
       afterMs: after,
       rank: this.nextRank++,
       mayDeferReply,
@@ -118,7 +124,7 @@ export class Timers {
 
   /** Lets time pass on a clock that follows it, and returns its reading. Returns undefined if it cannot. */
   wait(node: string, ms: number): number | undefined {
-    const endMs = this.nowMs + ms / (this.clocks?.get(node)?.rate ?? 1);
+    const endMs = this.timeAt(node) + ms / (this.clocks?.get(node)?.rate ?? 1);
     if (this.readingOf(node) === undefined || endMs > MAX_SYNCHRONIZED_TIME_MS) return undefined;
     this.nowMs = endMs;
     return this.takeReading(node);
@@ -128,11 +134,42 @@ export class Timers {
   expire(node: string, id: string): boolean {
     const timer = this.get(node, id);
     if (timer === undefined) return false;
-    this.nowMs = Math.max(this.nowMs, timer.dueTimeMs);
+    this.nowMs = Math.max(this.nowMs, this.runAheadMs > 0 ? this.runAhead(timer) : timer.dueTimeMs);
     return this.timersByNode.get(node)!.delete(id);
   }
 
-  /** True if each of so many further ticks will move its node's clock by exactly one period. */
+  /**
+   * Moves only the timer's own node to its expiry. The simulated time waits for the timers that this
+   * one has just overtaken, or their nodes would lose ticks. Returns that time.
+   */
+  private runAhead({ node, dueTimeMs }: PendingTimer): number {
+    this.reachedMs.set(node, Math.max(this.timeAt(node), dueTimeMs));
+    const fromMs = Math.max(this.nowMs, dueTimeMs - this.runAheadMs);
+    let timeMs = dueTimeMs;
+    for (const timers of this.timersByNode.values())
+      for (const other of timers.values())
+        if (other.dueTimeMs >= fromMs) timeMs = Math.min(timeMs, other.dueTimeMs);
+    return timeMs;
+  }
+
+  private timeAt(node: string): number {
+    return this.runAheadMs > 0 ? Math.max(this.nowMs, this.reachedMs.get(node) ?? 0) : this.nowMs;
+  }
+
+  /** Counts a timer's firings up to `endMs` that may run ahead, and precede its node's other timers. */
+  countTicksAhead(timer: PendingTimer, endMs = Infinity): number {
+    const { node, dueTimeMs, afterMs } = timer;
+    if (afterMs === 0 || 2 * afterMs > this.runAheadMs) return 1;
+    const nextMs = this.listAt(node).find((other) => other !== timer)?.dueTimeMs ?? Infinity;
+    const counts = [
+      Math.floor(this.runAheadMs / afterMs),
+      Math.ceil((nextMs - dueTimeMs) / afterMs),
+      Math.floor((endMs - dueTimeMs) / afterMs) + 1,
+    ];
+    return Math.max(1, Math.min(...counts));
+  }
+
+  /** True if each of so many further ticks will move its node's clock by exactly its delay. */
   keepsPace(periodMs: number, ticks: number): boolean {
     const endMs = this.nowMs + ticks * periodMs;
     return Number.isInteger(periodMs) && periodMs > 0 && endMs < MAX_SYNCHRONIZED_TIME_MS / 100;
@@ -170,7 +207,7 @@ export class Timers {
    */
   private takeReading(node: string): number {
     const clock = this.clocks?.get(node);
-    if (clock === undefined) return Math.floor(this.nowMs);
+    if (clock === undefined) return Math.floor(this.timeAt(node));
     const readingMs = clock.nextReading(this.nowMs);
     this.nowMs = Math.max(this.nowMs, clock.timeOf(readingMs));
     return readingMs;
