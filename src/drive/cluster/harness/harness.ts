@@ -132,7 +132,10 @@ export class ClusterHarness {
    * runs repeatable. Sorting always would change the run that a seed gives other nodes.
    */
   sortsOutput: boolean;
-  traits: NodeTraits;
+  traits: NodeTraits & {
+    /** The calm start that the largest cluster of the search has been seen to need. */
+    readonly maxCalmMs?: number;
+  };
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
   private usesPrecheck: boolean;
@@ -192,9 +195,11 @@ export class ClusterHarness {
   async createCluster(changes: Partial<SearchSetup> = {}): Promise<DrivenCluster> {
     // Nodes that answer at once never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
-    const { joining } = this.traits;
+    const { joining, maxCalmMs = Infinity } = this.traits;
     const size = changes.nodes ?? this.nodes.length;
-    const calm = joining && { calmMs: Math.ceil(size * joining.calmMsPerNode) };
+    const calm = joining && {
+      calmMs: Math.ceil(Math.min(size * joining.calmMsPerNode, maxCalmMs)),
+    };
     const setup = { ...this.defaultSetup, ...calm, ...changes };
     const nodes = idsOf(setup);
     const guess = setup.hidesValues ? undefined : this.traits.verbatim;

@@ -16,8 +16,12 @@ const CUT_OFF_MS = 300_000;
 const SEEDS = 3;
 const MARGIN = { factor: 2, ms: 10 };
 
-async function createEarlyCluster(harness: ClusterHarness, seed: number): Promise<DrivenCluster> {
-  const cluster = await harness.createCluster({ calmMs: 0, seed: seed % 2 ** 31 });
+async function createEarlyCluster(
+  harness: ClusterHarness,
+  seed: number,
+  nodes = harness.nodes.length,
+): Promise<DrivenCluster> {
+  const cluster = await harness.createCluster({ nodes, calmMs: 0, seed: seed % 2 ** 31 });
   cluster.recorder.stopChecking();
   return cluster;
 }
@@ -117,4 +121,21 @@ export async function watchJoining(
   if (calmMs === 0) return undefined;
   const fatalError = seeksFatalError && (await findFatalError(harness));
   return { calmMsPerNode: calmMs / harness.nodes.length, ...(fatalError && { fatalError }) };
+}
+
+/**
+ * The calm start grows with the cluster, since nodes may join one after another. Most join at once,
+ * so this watches one such start of `size` nodes, and returns the time that will do. Throws DriverError.
+ */
+export async function watchLargerStart(
+  harness: ClusterHarness,
+  { calmMsPerNode }: Joining,
+  size: number,
+): Promise<number> {
+  const cluster = await createEarlyCluster(harness, harness.options.seed, size);
+  let hasFailed = false;
+  cluster.onUncaught = () => void (hasFailed = true);
+  const joinedMs = (await timeNews(harness, cluster, size * calmMsPerNode, Infinity)).at(-1);
+  if (hasFailed || joinedMs === undefined) return Infinity;
+  return Math.max(harness.nodes.length * calmMsPerNode, calmAfter(joinedMs));
 }
