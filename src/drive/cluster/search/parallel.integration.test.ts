@@ -40,6 +40,23 @@ export function createNode(init) {
 writeFileSync(join(folder, 'node.mjs'), MODULE);
 writeFileSync(join(folder, 'node.mts'), `${MODULE}\nenum NeedsLoader { Yes }`);
 
+/** It answers as a program's layer does, and has an error at a request before it has joined. */
+const JOINING_MODULE = `
+import * as correct from ${urlOf('conformance/subjects/node.js')};
+export const capabilities = { ...correct.capabilities, state: false, sockets: true };
+const joined = new Set();
+export function createNode(init) {
+  const node = correct.createNode(init);
+  return {
+    start: () => ({ out: init.nodes.map((to) => ({ to, message: { kind: 'hello' } })) }),
+    propose: (value) => (joined.has(init.dir) ? node.propose(value) : { uncaught: 'too early' }),
+    deliver: (message, from) =>
+      message.kind === 'hello' ? void joined.add(init.dir) : node.deliver(message, from),
+    fire: (timer) => node.fire(timer),
+  };
+}`;
+writeFileSync(join(folder, 'joining.mjs'), JOINING_MODULE);
+
 const DRIVE = 'drive --role cluster --json --max-schedules 3 --actions 80';
 
 const paxcheck = (line: string, fault = '') =>
@@ -60,6 +77,14 @@ describe('drive --threads', () => {
     expect([expected.status, actual.status]).toEqual([status, status]);
     expect(actual.stdout).toBe(expected.stdout);
     expect(actual.stderr).toContain('a worker runs');
+  });
+
+  it("reports an error that a worker's run has without a calm start", () => {
+    const [expected, actual] = [1, 3].map((threads) =>
+      paxcheck(`${DRIVE} --random-runs 24 --module joining.mjs --threads ${threads}`),
+    );
+    expect(reportOf(actual!).findings).toMatchObject([{ got: 'too early', calmMs: 0 }]);
+    expect(actual!.stdout).toBe(expected!.stdout);
   });
 
   it.each(['worker-load', 'worker-run'])('falls back to the main thread (%s)', (fault) => {
