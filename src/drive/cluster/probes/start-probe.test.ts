@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import type { Effects } from '../../adapter/module/node.js';
 import { watchJoining, watchLargerStart } from './start-probe.js';
 
 /** Returns the calm starts of three to five nodes, each of which greets n1 at the given time. */
@@ -13,11 +12,10 @@ async function calmStartsOf(joinMs: readonly number[], failing?: string): Promis
         start: () => ({ timers: [{ id: 'join', after: joinMs[nodes.indexOf(node)]! }] }),
         propose: () => undefined,
         deliver: () => undefined,
-        fire: () =>
-          ({
-            out: [{ to: 'n1', message: { type: 'join' } }],
-            ...(node === failing && { uncaught: 'no seat' }),
-          }) as Effects,
+        fire: () => ({
+          out: [{ to: 'n1', message: { type: 'join' } }],
+          ...(node === failing && { uncaught: 'no seat' }),
+        }),
       }),
     },
     { nodes: 3 },
