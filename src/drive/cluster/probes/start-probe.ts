@@ -133,9 +133,9 @@ export async function watchLargerStart(
   size: number,
 ): Promise<number> {
   const cluster = await createEarlyCluster(harness, harness.options.seed, size);
-  let errorCount = 0;
-  cluster.onUncaught = () => void errorCount++;
+  let error: string | undefined;
+  cluster.onUncaught = ({ message }) => void (error ??= message);
   const joinedMs = (await timeNews(harness, cluster, size * calmMsPerNode, Infinity)).at(-1);
-  if (errorCount > 0 || joinedMs === undefined) return Infinity;
+  if (error !== undefined || joinedMs === undefined) return Infinity;
   return Math.max(harness.nodes.length * calmMsPerNode, calmAfter(joinedMs));
 }
