@@ -160,6 +160,8 @@ var programEdits = []edit{
 	// Copying stacks as they grow would cost more than the pages that a larger one never touches.
 	{"runtime/proc.go", "newg = malg(stackMin)", "newg = malg(int32(startingStackSize))"},
 	{"runtime/stack.go", "var startingStackSize uint32 = fixedStack", "var startingStackSize uint32 = 16 << 10"},
+	// A start seldom lives to reuse memory, so with small pages it would spend a tenth of its time on faults.
+	{"runtime/mheap.go", `sysMap(unsafe.Pointer(v), nBase-v, &gcController.heapReleased, "heap")`, "$0; sysHugePage(unsafe.Pointer(v), nBase-v)"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime()); getg().isLayer = true"},
 	{"runtime/runtime2.go", "coroarg *coro", "isLayer bool; writesFor, startedBy []uintptr; $0"},
 	{"runtime/time.go", "sendLock mutex", "$0; setBy []uintptr"},
