@@ -6,6 +6,7 @@
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
 import { isTypeScript } from '../../../../src/cli/loader/files.mjs';
 import { callNow } from '../files/later.js';
@@ -43,14 +44,29 @@ function withPlace(error: SyntaxError): SyntaxError {
   return error;
 }
 
-function compileModule(source: Source, options: vm.SourceTextModuleOptions): vm.SourceTextModule {
+/** V8 otherwise compiles a function at its first call, and so again in every start. */
+function withAllFunctions(compile: () => vm.SourceTextModule): vm.SourceTextModule {
+  setFlagsFromString('--no-lazy');
+  try {
+    return compile();
+  } finally {
+    setFlagsFromString('--lazy');
+  }
+}
+
+function compileModule(
+  source: Source,
+  options: vm.SourceTextModuleOptions & { identifier: string },
+): vm.SourceTextModule {
   const { code, cachedData } = source;
   try {
     if (cachedData !== undefined) return new vm.SourceTextModule(code, { ...options, cachedData });
   } catch {
     // V8 rejects its bytecode once the program has changed one of its flags.
   }
-  const module = new vm.SourceTextModule(code, options);
+  const compile = (): vm.SourceTextModule => new vm.SourceTextModule(code, options);
+  // Most functions of a package are never called, and each start would have to load their bytecode.
+  const module = isInPackage(options.identifier) ? compile() : withAllFunctions(compile);
   // Node's types lack this method.
   source.cachedData = (module as unknown as vm.Script).createCachedData();
   return module;
