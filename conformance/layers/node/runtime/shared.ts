@@ -3,6 +3,7 @@
  * one, or registers with one, is in place only during its own steps.
  */
 
+import { isProxy } from 'node:util/types';
 import { compileFunction } from 'node:vm';
 import { findRunning, outside, perStart } from '../start.js';
 
@@ -23,14 +24,18 @@ function isSettable(object: object, key: PropertyKey): boolean {
   return descriptor.writable === true || descriptor.set !== undefined;
 }
 
-let hasDefinedGlobal = false;
+/** The shared objects on which this step may have defined a property. */
+const definedOn = new Set<unknown>();
 
-/** Notes the only calls that can add a global which is not enumerable. */
+/** Notes the only calls that can add a property which is not enumerable. */
 export function watchDefinitions(): void {
   const noting = <Define extends (...args: never[]) => unknown>(original: Define): Define =>
     new Proxy(original, {
       apply(define, owner, args) {
-        hasDefinedGlobal ||= args[0] === globalThis;
+        const target = args[0] as object;
+        // A proxy, such as `Date`, may stand for any of them.
+        if (isProxy(target)) for (const object of known.keys()) definedOn.add(object);
+        else if (known.has(target)) definedOn.add(target);
         return Reflect.apply(define, owner, args) as unknown;
       },
     });
@@ -39,10 +44,10 @@ export function watchDefinitions(): void {
   Reflect.defineProperty = noting(Reflect.defineProperty);
 }
 
-/** V8 takes longer to list all globals than to check all other objects, and few are enumerable. */
+/** V8 lists the enumerable keys many times faster than all keys. */
 function listPossibleAdditions(object: object): PropertyKey[] {
   if (!Object.isExtensible(object)) return [];
-  return object !== globalThis || hasDefinedGlobal
+  return definedOn.has(object)
     ? Reflect.ownKeys(object)
     : [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
 }
@@ -190,7 +195,7 @@ export function leaveShared(): void {
   isEntered = false;
   for (const { target, args, removeName } of registrations) target[removeName]!(args[0]);
   changes.forEach((ownChanges, shared) => shared.takeChanges(ownChanges));
-  hasDefinedGlobal = false;
+  if (definedOn.size > 0) definedOn.clear();
 }
 
 /** What a built-in module changes as it first loads holds for all starts, since it never loads again. */

@@ -298,11 +298,13 @@ const DEFINED: Record<string, Case> = {
       'Object.defineProperties(globalThis, { mine: { value: 1, configurable: true } })',
       "Reflect.defineProperty(globalThis, 'mine', { value: 1, configurable: true })",
       "globalThis[Symbol.for('mine')] = Date.mine = 1",
+      "Object.defineProperty(Math, 'mine', { value: 1, configurable: true })",
+      "Object.defineProperty(Date, 'mine', { value: 1, configurable: true })",
     ].map((change) => [
       `the change \`${change}\``,
       {
         main: `
-          const show = () => print(globalThis.mine, globalThis[Symbol.for('mine')], Date.mine);
+          const show = () => print(globalThis.mine, globalThis[Symbol.for('mine')], Date.mine, Math.mine);
           show();
           await sleep(5);
           ${change};
