@@ -29,6 +29,8 @@ interface CommonJsModule {
 
 export const ADAPTER_API = 'paxcheck/program';
 
+const MIN_BUNDLE_LENGTH = 200_000;
+
 /** Each start calls the same compiled code, so this must not belong to one. */
 const importer: Importer = (specifier, parent) => modules().import(specifier, parent);
 
@@ -65,8 +67,9 @@ function compileModule(
     // V8 rejects its bytecode once the program has changed one of its flags.
   }
   const compile = (): vm.SourceTextModule => new vm.SourceTextModule(code, options);
-  // Most functions of a package are never called, and each start would have to load their bytecode.
-  const module = isInPackage(options.identifier) ? compile() : withAllFunctions(compile);
+  // Most functions of a package or bundle are never called, yet each start would load their bytecode.
+  const isLibrary = isInPackage(options.identifier) || code.length >= MIN_BUNDLE_LENGTH;
+  const module = isLibrary ? compile() : withAllFunctions(compile);
   // Node's types lack this method.
   source.cachedData = (module as unknown as vm.Script).createCachedData();
   return module;
