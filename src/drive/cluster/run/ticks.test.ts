@@ -105,7 +105,11 @@ test('a wait takes the same ticks and steps in few actions, each shorter than a 
 
 test('a simulated run saves how far its ticks run ahead, and replays', async () => {
   const harness = await learnTickingRaft(true);
-  const { cluster } = await simulateRun(harness, { runs: 1, sizes: [3] }, numberRun({ kind: 'rolling' }));
+  const { cluster } = await simulateRun(
+    harness,
+    { runs: 1, sizes: [3] },
+    numberRun({ kind: 'rolling' }),
+  );
   const schedule = readSchedule(serializeSchedule(scheduleOfRun(cluster)));
   if (typeof schedule === 'string') throw new Error(schedule);
   expect(schedule.runAheadMs).toBeGreaterThanOrEqual(150 / 6);
