@@ -4,6 +4,7 @@
  */
 
 import type { RunSetup } from '../../../schedule/schedule.js';
+import type { DriveCaps } from '../../../trace/wire/wire.js';
 import type { TimerKind } from './timer-kinds.js';
 import { MAX_TICKS_PER_TIMEOUT } from './timers.js';
 
@@ -49,16 +50,19 @@ export const TICK_SPANS = {
   runAhead: 1 / 6,
 };
 
-/** Lets ticks run ahead if some timer is short enough to gain from that. */
-export function runAheadFor({
-  kinds,
-  shortestTimeoutMs = 0,
-}: TimerRoles): Pick<RunSetup, 'runAheadMs'> {
+interface Subject {
+  readonly hosts: { readonly caps: DriveCaps };
+  readonly traits: { readonly timers: TimerRoles };
+}
+
+/** Returns the setup in which ticks run ahead, if some timer is short enough to gain from that. */
+export function runAheadFor({ hosts, traits }: Subject): Pick<RunSetup, 'runAheadMs'> {
+  const { kinds, shortestTimeoutMs = 0 } = traits.timers;
   const runAheadMs = Math.floor(TICK_SPANS.runAhead * shortestTimeoutMs);
   const hasTicks = kinds.some(
     ({ minMs, isDeferredWork }) => !isDeferredWork && minMs > 0 && 2 * minMs <= runAheadMs,
   );
-  return hasTicks ? { runAheadMs } : {};
+  return hasTicks && hosts.caps.ticks === true ? { runAheadMs } : {};
 }
 
 /** Without a probe, any timer may be the timeout or the heartbeat, and only the delays decide. */
