@@ -45,6 +45,12 @@ describe('exact JSON', () => {
     );
   });
 
+  test('the quick test tells a field within a string from one whose key has escapes', () => {
+    expect(mayHaveUnusualNumber(JSON.stringify({ text: '{"sent":700.016}' }))).toBe(false);
+    for (const key of ['a"', 'a\\', 'a\\"', '\\\\'])
+      expect(mayHaveUnusualNumber(JSON.stringify({ [key]: 700.016 })), key).toBe(true);
+  });
+
   test.each(['[9007199254740992]', '["9007199254740993"]'])(
     'a wide integer differs from %s',
     (json) => {

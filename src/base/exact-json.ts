@@ -19,8 +19,11 @@ const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 export const replaceNumbers = (json: string, replace: (numberText: string) => string): string =>
   json.replace(STRING_OR_NUMBER, (token) => (NUMBER.test(token) ? replace(token) : token));
 
-/** It starts where a value can, and so passes over most digits in strings, as in "127.0.0.1". */
-const UNUSUAL_NUMBER = /(?:^|[:,[])\s*(?:-0|-?\d{1,9}[.eE]|-?\d{10})/;
+/**
+ * It starts where a value can, and so passes over most digits in strings, as in "127.0.0.1". A colon
+ * after an escaped quote belongs to JSON within a string, such as the text of a program's message.
+ */
+const UNUSUAL_NUMBER = /(?:^|[:,[](?<![^\\]\\":))\s*(?:-0|-?\d{1,9}[.eE]|-?\d{10})/;
 
 /** A quick test. If it is false, every number is a plain integer of at most nine digits. */
 export const mayHaveUnusualNumber = (json: string): boolean => UNUSUAL_NUMBER.test(json);
