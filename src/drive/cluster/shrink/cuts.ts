@@ -8,8 +8,9 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import { kindOfAction } from '../../../schedule/actions.js';
 import { type NodeAction, actingNode } from '../../../schedule/schedule.js';
 import { timerNameOf } from '../timers/timers.js';
-import type { Matching, Step } from './adapted-run.js';
+import type { Matching } from './matching.js';
 import { kindOf, slotOf } from './message-format.js';
+import type { Step } from './step.js';
 
 /** Selects the steps of which a cut removes consecutive ones. `sample` is a random action. */
 type Group = (steps: readonly Step[], sample: NodeAction) => readonly Step[];
@@ -56,23 +57,30 @@ export function lastDeadEnds(
   return ids.slice(0, count);
 }
 
-/** Returns the ids of each series of dead ends in which a node gets one kind of input, latest first. */
-export function listRepeats(steps: readonly Step[]): number[][] {
-  const origins = new Set(steps.map(({ origin }) => origin));
-  const allSeries: number[][] = [];
-  const openByNode = new Map<string | null, { readonly kind: unknown; readonly ids: number[] }>();
-  for (const { id, action } of steps.slice(0, -1).reverse()) {
-    const [node, kind] = [actingNode(action), inputKindOf(action)];
-    const open = openByNode.get(node);
-    if (origins.has(id)) openByNode.delete(node);
-    else if (open !== undefined && open.kind === kind) open.ids.push(id);
-    else {
-      const ids = [id];
-      allSeries.push(ids);
-      openByNode.set(node, { kind, ids });
-    }
+/** Returns the ids of the dead ends with each kind of input, the most frequent first. */
+export function listDeadEndsByKind(
+  steps: readonly Step[],
+  keptIds: ReadonlySet<number | undefined>,
+): number[][] {
+  const ends = deadEnds('deliver')(steps, steps[0]!.action).filter(({ id }) => !keptIds.has(id));
+  return [...Map.groupBy(ends, ({ action }) => inputKindOf(action)).values()]
+    .map((alike) => alike.map(({ id }) => id))
+    .filter((ids) => ids.length > 1)
+    .sort((a, b) => b.length - a.length);
+}
+
+/** Returns the ids of each *chain*: a request, a timer or a crash, with all that follows from it. */
+export function listChains(steps: readonly Step[]): number[][] {
+  const chains = new Map<number | undefined, number[]>();
+  const crashes = new Map<string | null, number>();
+  for (const { id, action, origin } of steps) {
+    if (action.do === 'crash') crashes.set(action.node, id);
+    const cause = action.do === 'restart' ? crashes.get(action.node) : origin;
+    const chain = chains.get(cause) ?? [];
+    chain.push(id);
+    chains.set(id, chain);
   }
-  return allSeries.filter((ids) => ids.length > 1);
+  return [...new Set(chains.values())];
 }
 
 /**
@@ -129,6 +137,7 @@ const GROUPS: readonly Group[] = [
   deadEnds('fire'),
   deadEnds('propose'),
   deadEnds('operate'),
+  (steps) => steps.filter(({ idleness }) => idleness !== undefined),
   overtaken,
   otherSlots,
   withSame(inputKindOf),

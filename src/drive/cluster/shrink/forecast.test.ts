@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Matching, SentMessage, Step } from './adapted-run.js';
-import { listRepeats } from './cuts.js';
 import { Forecast, keyOfPlan } from './forecast.js';
+import type { Matching } from './matching.js';
+import type { SentMessage, Step } from './step.js';
 
 const envelope = (from: string, to: string, kind: string) => ({ from, to, message: { kind } });
 const PREPARE = envelope('n1', 'n2', 'prepare');
@@ -46,9 +46,4 @@ test('equal ticks are interchangeable, unless a step uses their message', () => 
   expect(keyOfPlan([tick(0)])).toBe(keyOfPlan([tick(1)]));
   expect(keyOfPlan([tick(0)])).not.toBe(keyOfPlan([tick(0, 'n2')]));
   expect(keyOfPlan([tick(0), STEPS[2]!])).not.toBe(keyOfPlan([tick(1), STEPS[2]!]));
-});
-
-test('a series of ticks ends at the one whose message is used, and not at those of other nodes', () => {
-  const steps = [tick(4), tick(5, 'n3'), tick(6), tick(1), tick(7), ...STEPS.slice(2)];
-  expect(listRepeats(steps)).toEqual([[6, 4]]);
 });

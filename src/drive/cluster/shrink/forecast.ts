@@ -4,13 +4,9 @@
  * wrong. That costs a shorter schedule, and never a verdict.
  */
 
-import { type Envelope, actingNode } from '../../../schedule/schedule.js';
-import { type Matching, type SentMessage, type Step, START, linkOf } from './adapted-run.js';
-import { kindOf } from './message-format.js';
-
-/** Messages with the same key can take each other's place. */
-const substituteKeyOf = (envelope: Envelope): string =>
-  `${linkOf(envelope)} ${kindOf(envelope.message)}`;
+import { actingNode } from '../../../schedule/schedule.js';
+import type { Matching } from './matching.js';
+import { type SentMessage, type Step, START, linkOf, routeOf } from './step.js';
 
 export class Forecast {
   private readonly sentByOrigin: ReadonlyMap<number, readonly SentMessage[]>;
@@ -40,13 +36,13 @@ export class Forecast {
       if (matching === 'origin') return;
       for (const message of this.sentByOrigin.get(origin) ?? []) {
         if (usedMessages.has(`${linkOf(message)} ${origin}`)) continue;
-        const key = substituteKeyOf(message);
+        const key = routeOf(message);
         spareCounts.set(key, (spareCounts.get(key) ?? 0) + 1);
       }
     };
     const takeMessage = ({ action, origin = START }: Step): boolean => {
       if (!('message' in action) || !lostIds.has(origin)) return true;
-      const key = substituteKeyOf(action);
+      const key = routeOf(action);
       const count = spareCounts.get(key) ?? 0;
       spareCounts.set(key, Math.max(0, count - 1));
       return count > 0;

@@ -3,8 +3,10 @@
  * changes values, and may add or remove fields. Another implementation has other kinds and fields.
  */
 
-import { isExactNumber, roundExactNumber } from '../../../base/exact-json.js';
+import { isExactNumber, roundExactNumber, stringifyExactJson } from '../../../base/exact-json.js';
 import { isObject, isSameJson } from '../../../base/objects.js';
+import { sentTextOf } from '../../../report/schedule/action-text.js';
+import type { Envelope } from '../../../schedule/schedule.js';
 
 const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
 const CODE_FIELD = /^(m|msg|message)?_?(type|kind|tag)$/i;
@@ -53,6 +55,10 @@ export function kindOf(message: unknown): string | undefined {
   // A list in a body may also be a batch of the clients' short values.
   return ownKind ?? kindOf(body)?.match(/^[a-z]{3}.*/i)?.[0];
 }
+
+/** Returns a message as text. That of a program leaves out whether TCP has sent it before. */
+export const textOf = ({ message }: Envelope): string =>
+  sentTextOf(message)?.replace(/ \(resent\)$/, '') ?? stringifyExactJson(message);
 
 const SLOT_FIELD = /^(slot|instance)/i;
 

@@ -9,8 +9,8 @@ import {
 } from '../../../schedule/machine-faults.js';
 import { type NodeAction, actingNode, cutOf } from '../../../schedule/schedule.js';
 import { PAUSE_TIMER } from '../machine/machines.js';
-import type { Step } from './adapted-run.js';
 import { withCrashesAfterSteps } from './plan.js';
+import type { Step } from './step.js';
 
 /** `step` has lost its fault already, unless that is a kill. */
 type Replacement = (steps: readonly Step[], step: Step) => readonly Step[];

@@ -5,8 +5,8 @@
 
 import { isSameJson } from '../../../base/objects.js';
 import { lossOf, withFaults } from '../../../schedule/machine-faults.js';
-import { type NodeAction, actingNode } from '../../../schedule/schedule.js';
-import type { Step } from './adapted-run.js';
+import { type NodeAction, actingNode, ticksOf, withTicks } from '../../../schedule/schedule.js';
+import type { PerformedStep, Step } from './step.js';
 
 /** Moves the crash within each of the chosen steps to just after that step. */
 export function withCrashesAfterSteps(
@@ -26,15 +26,20 @@ export function withCrashesAfterSteps(
 }
 
 /** Makes one step of the ticks that a node counts in silence and the tick at which it sends. */
-export function mergeTicks(steps: readonly Step[]): Step[] {
-  const plan: Step[] = [];
+export function mergeTicks(steps: readonly PerformedStep[]): Step[] {
+  const plan: PerformedStep[] = [];
   const nextIndexByNode = new Map<string | null, number>();
   for (const step of [...steps].reverse()) {
     const node = actingNode(step.action);
     const index = nextIndexByNode.get(node) ?? -1;
     const next = plan[index];
-    if (step.isSilent === true && next?.hasSent === true && isSameJson(step.action, next.action))
-      plan[index] = { ...next, ticks: (next.ticks ?? 1) + 1 };
+    const isSilent = step.action.do === 'fire' && !step.hasSent && !step.hasEffects;
+    if (
+      isSilent &&
+      next?.hasSent &&
+      isSameJson(withTicks(step.action, 1), withTicks(next.action, 1))
+    )
+      plan[index] = { ...next, ticks: (next.ticks ?? ticksOf(next.action)) + ticksOf(step.action) };
     else nextIndexByNode.set(node, plan.push(step) - 1);
   }
   return plan.reverse();

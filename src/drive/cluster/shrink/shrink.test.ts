@@ -7,9 +7,10 @@ import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options/options.js';
 import { targetFor } from '../triage/failures.js';
-import { type Step, AdaptedRun } from './adapted-run.js';
+import { AdaptedRun } from './adapted-run.js';
 import { UserShrinkBudget } from './budget.js';
 import { shrinkSchedule } from './shrink.js';
+import type { Step } from './step.js';
 
 test('idle firings are removed although each timer has a new id', async () => {
   // At each tick, a node decides its latest request by itself.

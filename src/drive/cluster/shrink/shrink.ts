@@ -2,34 +2,31 @@
  * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
  * each attempt is asynchronous and may remove more actions than it was asked to.
  *
- * In this folder, adapted-run.ts runs a schedule whose messages have changed, and similarity.ts
- * compares messages. cuts.ts chooses the actions to remove from a plan (plan.ts), and
- * smaller-cluster.ts the nodes. forecast.ts tells which trials are not worth a run, and
- * milder-faults.ts what may replace a fault of a machine.
+ * In this folder, adapted-run.ts runs a plan (step.ts) whose messages have changed, and trial.ts
+ * makes the next plan of the result. For a long run that is an outline (outline.ts). cuts.ts chooses
+ * the steps to remove, and smaller-cluster.ts the nodes. forecast.ts tells which trials are not worth
+ * a run, and milder-faults.ts what may replace a fault of a machine.
  */
 
 import type { Finding } from '../../../check/rules/finding.js';
 import { kindOfAction } from '../../../schedule/actions.js';
 import { causalPast } from '../../../schedule/causal-past.js';
-import { listFaults } from '../../../schedule/machine-faults.js';
-import {
-  type NodeAction,
-  type RunSetup,
-  actingNode,
-  cutOf,
-  keepsWrites,
-} from '../../../schedule/schedule.js';
+import { type RunSetup, actingNode, cutOf, keepsWrites } from '../../../schedule/schedule.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness/harness.js';
 import type { StopCondition } from '../recording/trace-recorder.js';
 import type { Shrinking } from '../report/finding.js';
-import { type Matching, type Step, AdaptedRun } from './adapted-run.js';
+import { AdaptedRun } from './adapted-run.js';
 import { type ShrinkBudget, workOf } from './budget.js';
-import { CutChooser, lastDeadEnds, listRepeats, listWholes } from './cuts.js';
-import { Forecast, keyOfPlan } from './forecast.js';
+import { CutChooser, lastDeadEnds, listChains, listDeadEndsByKind, listWholes } from './cuts.js';
+import { keyOfPlan } from './forecast.js';
+import type { Matching } from './matching.js';
 import { faultsAt, listMilderPlans } from './milder-faults.js';
-import { mergeTicks, withCrashesAfterSteps } from './plan.js';
+import { listOutlines } from './outline.js';
+import { withCrashesAfterSteps } from './plan.js';
 import { listMerges, listRemovals, renameNodes } from './smaller-cluster.js';
+import { type Step, isOutline } from './step.js';
+import { FailingTrial, SHORT_SCHEDULE_STEPS, costOf } from './trial.js';
 
 /** The failure that a shrunk schedule must still produce. */
 export interface ShrinkTarget {
@@ -77,8 +74,11 @@ export async function shrinkSchedule(
 const MIN_ENDING_STEPS = 16;
 const ENDING_GROWTH = 1.3;
 
-/** At this length, trying each step once gains more than random cuts do. */
-const SHORT_SCHEDULE_STEPS = 50;
+/** In a longer plan, trying the dead ends one by one would use up the budget. */
+const MAX_STEPS_TO_WALK = 150;
+
+/** Chains are removed in up to this many parts. */
+const MAX_PARTS = 16;
 
 /** The failed cuts in a row after which other ways of shrinking get their turn. */
 const FIRST_PATIENCE = 30;
@@ -94,20 +94,6 @@ const isCrashOrRestart = ({ action }: Step): boolean =>
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
   steps.filter((step) => step.action.do === 'quiet' || !isRemoved(step));
 
-/** A program's fault is worth replacing by several ordinary steps, such as a timeout for each peer. */
-const FAULT_COST = 10;
-
-/** On a FIFO link a loss may replace a delivery, and a plain crash may replace any other. */
-function costOfAction(action: NodeAction): number {
-  const faultCost = FAULT_COST * listFaults(action).length;
-  if (cutOf(action) !== undefined) return 2.5 + faultCost;
-  if (keepsWrites(action)) return 1.25;
-  return action.do === 'drop' ? 0.5 : 1 + faultCost;
-}
-
-const costOf = (steps: readonly Step[]): number =>
-  steps.reduce((cost, { action }) => cost + costOfAction(action), 0);
-
 /** A cut that is not worth a run takes nothing from the budget, so this bounds the time for those. */
 const MAX_PATIENCE = 1000;
 
@@ -122,16 +108,13 @@ function* takeUntil<T>(isOver: () => boolean, items: Iterable<T>): Generator<T> 
 }
 
 class Shrinker {
-  /** One step for each action of the shortest run. */
-  private performedSteps: readonly Step[] = [];
-  /** The plan of that run, from which trials remove steps. */
-  private steps: readonly Step[];
+  /** The shortest run. It is set once the original one has failed again. */
+  private best!: FailingTrial;
+  /** The step at which it fails, unless it is stuck, and then those that its finding cites. */
+  private citedIds: readonly (number | undefined)[] = [];
   private readonly cuts = new CutChooser();
   /** The trials since the last success. */
   private readonly failedTrials = new Set<string>();
-  private forecast = new Forecast([], []);
-  /** The step at which the shortest run fails, unless it is stuck. */
-  private failingId: number | undefined;
   /** The dead ends that the latest pass over them could not remove, and the cost at its end. */
   private readonly neededIds = new Set<number>();
   private costAfterDeadEnds: number | undefined;
@@ -148,9 +131,7 @@ class Shrinker {
     private readonly target: ShrinkTarget,
     private readonly budget: ShrinkBudget,
     private readonly onShorter?: (result: ShrinkResult) => void,
-  ) {
-    this.steps = run.actions.map((action, id) => ({ id, action }));
-  }
+  ) {}
 
   get result(): ShrinkResult {
     const { run, runCount, hasRecurred, budget } = this;
@@ -160,29 +141,34 @@ class Shrinker {
 
   async shrink(): Promise<void> {
     if (!(await this.findOrigins())) return;
+    await this.tryOutline();
     await this.removeKindsOfFault();
     await this.keepCausalPast();
     await this.resetSettings();
     await this.trySteps(without(this.steps, isNetworkFault), 'origin');
     await this.moveCrashesOutOfSteps();
     await this.removeNodes();
-    if (this.steps.length > SHORT_SCHEDULE_STEPS) await this.keepShortEnding();
+    if (this.isLong) await this.keepShortEnding();
+    if (this.isLong) await this.removeChains();
+    if (this.isLong) await this.removeDeadEndsByKind();
+    await this.removeChunks(FIRST_PATIENCE, MAX_STEPS_TO_WALK);
+    if (this.best.isOutlined && this.steps.length <= MAX_STEPS_TO_WALK) await this.removeDeadEnds();
     await this.removeGroups(listWholes(this.steps));
     await this.keepCausalPast();
     await this.removeChunks(FIRST_PATIENCE, SHORT_SCHEDULE_STEPS);
-    for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
-      costBefore = this.cost;
+    for (let before; this.best !== before && !this.isStopped;) {
+      before = this.best;
+      await this.tryOutline();
       await this.removeNodes();
       await this.moveCrashesOutOfSteps();
       await this.loseKeptWrites();
       await this.removeSingleFaults();
       await this.removeDeadEnds();
-      await this.removeGroups(listRepeats(this.steps));
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
       await this.useSmallerCluster(listMerges);
       await this.resetSettings();
-      if (this.cost === costBefore) await this.removeChunks(MAX_PATIENCE, SHORT_SCHEDULE_STEPS);
+      if (this.best === before) await this.removeChunks(MAX_PATIENCE, SHORT_SCHEDULE_STEPS);
     }
     if (this.runCount === 0) return;
     await this.removeKindsOfFault();
@@ -191,10 +177,30 @@ class Shrinker {
     if (machines !== undefined) machines.need = hasFinished ? 'shown' : 'likely';
   }
 
+  /** The plan from which trials remove steps. */
+  private get steps(): readonly Step[] {
+    return this.best.steps;
+  }
+
+  private get isLong(): boolean {
+    return this.steps.length > SHORT_SCHEDULE_STEPS;
+  }
+
   private get setup(): RunSetup {
     const { cluster } = this.run;
     const { settings: _, ...searchSetup } = cluster.setup;
     return { ...searchSetup, ...cluster.settings.pinnedSetup };
+  }
+
+  /** A long run is shrunk by the first of its outlines that has the failure. */
+  private async tryOutline(): Promise<void> {
+    const { performedSteps, isOutlined, cost } = this.best;
+    if (performedSteps.length <= SHORT_SCHEDULE_STEPS) return;
+    for (const outline of listOutlines(performedSteps)) {
+      const isWorthIt = outline.length < (isOutlined ? this.steps : performedSteps).length;
+      if (!isWorthIt || !this.claimTrial()) return;
+      if (await this.runSteps(outline, 'substitute', this.setup, cost)) return;
+    }
   }
 
   /** Tries the defaults for all settings, then for those that are still drawn, and then for each. */
@@ -238,7 +244,8 @@ class Shrinker {
    * failure does not recur.
    */
   private async findOrigins(): Promise<boolean> {
-    const { run, steps } = this;
+    const { run } = this;
+    const steps = run.actions.map((action, id) => ({ id, action }));
     const finding = this.target.findingOf(run);
     const end = finding === undefined ? steps.length : run.cluster.recorder.stepOf(finding) + 1;
     return (
@@ -248,18 +255,12 @@ class Shrinker {
   }
 
   private async keepCausalPast(): Promise<void> {
-    if (this.target.isAtLastAction === true)
-      await this.trySteps(causalPast(this.steps, [this.steps.length - 1]), 'origin');
-    const finding = this.target.findingOf(this.run);
-    if (finding === undefined) return;
-    const { recorder } = this.run.cluster;
-    const indices = [finding.line, ...finding.because].map((line) =>
-      recorder.stepOf({ ...finding, line }),
-    );
+    const steps = this.best.plainPlan;
+    const indices = this.citedIds.map((id) => steps.findIndex((step) => step.id === id));
+    if (indices.length === 0) return;
     // A violation may depend on more events than its finding cites, so each result is tested.
-    const steps = this.performedSteps;
-    if (!(await this.trySteps(this.planOf(causalPast(steps, indices)), 'origin')))
-      await this.trySteps(this.planOf(steps.slice(0, indices[0]! + 1)), 'origin');
+    if (!(await this.trySteps(causalPast(steps, indices), 'origin')))
+      await this.trySteps(steps.slice(0, indices[0]! + 1), 'origin');
   }
 
   /** Most bugs need only the last few leaders, and short runs are cheap to try. */
@@ -273,10 +274,38 @@ class Shrinker {
         return this.keepCausalPast();
   }
 
+  /** Removes the chains that the finding does not cite: all, then each half, and so on. */
+  private async removeChains(): Promise<void> {
+    for (let size = Infinity; size > 1 && !this.isStopped;) {
+      const { citedIds } = this;
+      const chains = listChains(this.steps).filter(
+        (ids) => !ids.some((id) => citedIds.includes(id)),
+      );
+      size = Math.min(chains.length, Math.ceil(size / 2));
+      if (chains.length > MAX_PARTS * size) return;
+      for (let first = 0; first < chains.length; first += size)
+        await this.removeGroups([chains.slice(first, first + size).flat()]);
+    }
+  }
+
+  private async removeDeadEndsByKind(): Promise<void> {
+    for (let before; this.best !== before && !this.isStopped;) {
+      const best = (before = this.best);
+      const reporting = best.run.cluster.recorder.events.map((_, index) =>
+        best.idOfEvent(index + 1),
+      );
+      await this.removeGroups(listDeadEndsByKind(this.steps, new Set(reporting)));
+    }
+  }
+
   private async removeChunks(patience: number, targetLength = 0): Promise<void> {
     for (
       let misses = 0;
-      misses < Math.min(patience, patienceFor(this.performedSteps)) && !this.isStopped;
+      misses <
+        Math.min(
+          patience,
+          patienceFor(this.best.isOutlined ? this.steps : this.best.performedSteps),
+        ) && !this.isStopped;
       misses++
     ) {
       if (this.steps.length <= targetLength) return;
@@ -367,19 +396,14 @@ class Shrinker {
         );
   }
 
-  /** A FIFO link loses messages as needed, so only a liveness phase depends on explicit losses. */
-  private planOf(steps: readonly Step[]): Step[] {
-    const keepsLosses = this.run.stuckNode !== null;
-    return mergeTicks(steps.filter(({ action }) => keepsLosses || action.do !== 'drop'));
-  }
-
   /** Runs the steps, unless they have been tried or are unlikely to fail. */
   private async trySteps(
     steps: readonly Step[],
     matching: Matching,
     { nodeCount = this.run.cluster.nodes.length, neededIds = this.neededIds } = {},
   ): Promise<boolean> {
-    const { forecast, failingId } = this;
+    const { forecast } = this.best;
+    const [failingId] = this.citedIds;
     const isSameSize = nodeCount === this.run.cluster.nodes.length;
     if (this.isStopped || (isSameSize && steps.length === this.steps.length)) return false;
     // With smaller quorums, other steps send the messages.
@@ -393,8 +417,7 @@ class Shrinker {
   }
 
   private claimTrial(): boolean {
-    const isLong = this.run.actions.length > SHORT_SCHEDULE_STEPS;
-    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork, isLong);
+    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork, this.isLong);
     if (this.isStopped) return false;
     this.runCount++;
     this.budget.progress(
@@ -420,20 +443,24 @@ class Shrinker {
       setup,
     );
     this.spentWork += workOf(run, this.harness.hosts);
-    const cost = costOf(adaptedRun.performedSteps) + setup.nodes;
+    const cost = costOf(run, adaptedRun.performedSteps, isOutline(steps));
     if (isLate() || cost >= costLimit) return false;
     const hasSameFailure = this.target.hasSameFailure(run);
     if (this.hasRecurred !== true) this.hasRecurred = hasSameFailure;
     if (!hasSameFailure || this.target.confirms?.(run) === false) return false;
     this.failedTrials.clear();
-    [this.run, this.performedSteps, this.cost] = [run, adaptedRun.performedSteps, cost];
-    // The original run may have needless losses, which only a trial can remove.
-    this.steps = matching === 'content' ? this.performedSteps : this.planOf(this.performedSteps);
-    this.forecast = new Forecast(this.steps, adaptedRun.sentMessages);
-    this.failingId = this.findFailingStep()?.id;
+    this.best = new FailingTrial(run, adaptedRun, matching === 'content');
+    [this.run, this.cost, this.citedIds] = [run, this.best.cost, this.listCitedIds()];
     this.onShorter?.(this.result);
     await this.removeEnding();
     return true;
+  }
+
+  private listCitedIds(): (number | undefined)[] {
+    const { best, target } = this;
+    const finding = target.findingOf(best.run);
+    if (finding === undefined) return target.isAtLastAction === true ? [best.idOfAction(-1)] : [];
+    return [finding.line, ...finding.because].map((line) => best.idOfEvent(line));
   }
 
   /**
@@ -441,15 +468,9 @@ class Shrinker {
    * trial is free, and is given up once the failure has needed what follows it.
    */
   private async removeEnding(): Promise<void> {
-    const end = this.steps.findIndex(({ id }) => id === this.failingId) + 1;
+    const [failingId] = this.citedIds;
+    const end = this.steps.findIndex(({ id }) => id === failingId) + 1;
     if (this.needsEnding || end === 0 || end === this.steps.length) return;
     this.needsEnding = !(await this.runSteps(this.steps.slice(0, end), 'origin'));
-  }
-
-  private findFailingStep(): Step | undefined {
-    const { run, target, performedSteps } = this;
-    const finding = target.findingOf(run);
-    if (finding !== undefined) return performedSteps[run.cluster.recorder.stepOf(finding)];
-    return target.isAtLastAction === true ? performedSteps.at(-1) : undefined;
   }
 }

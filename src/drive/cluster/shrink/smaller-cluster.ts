@@ -2,7 +2,7 @@
 
 import { fieldsOf } from '../../../schedule/actions.js';
 import { type NodeAction, nodeIds } from '../../../schedule/schedule.js';
-import type { Step } from './adapted-run.js';
+import { type Heartbeat, type Step, type Wait, renameRoute } from './step.js';
 
 /** The new name of each node whose steps are kept. */
 type Renaming = ReadonlyMap<string, string>;
@@ -22,10 +22,30 @@ function renameAction(action: NodeAction, names: Renaming): NodeAction | null {
   return isKept && action.do !== 'quiet' ? (renamed as NodeAction) : null;
 }
 
+const renameRoutes = (routes: ReadonlySet<string>, names: Renaming): Set<string> =>
+  new Set([...routes].flatMap((route) => renameRoute(route, names) ?? []));
+
+function renameWait({ routine, heartbeat, ...wait }: Wait, names: Renaming): Wait {
+  const action = heartbeat && (renameAction(heartbeat.action, names) as Heartbeat['action'] | null);
+  return {
+    ...wait,
+    routine: renameRoutes(routine, names),
+    ...(action && {
+      heartbeat: { ...heartbeat, action, routine: renameRoutes(heartbeat.routine, names) },
+    }),
+  };
+}
+
 export const renameNodes = (steps: readonly Step[], names: Renaming): Step[] =>
-  steps.flatMap((step) => {
+  steps.flatMap(({ routine, wait, ...step }) => {
     const action = renameAction(step.action, names);
-    return action === null ? [] : [{ ...step, action }];
+    if (action === null) return [];
+    return {
+      ...step,
+      action,
+      ...(routine && { routine: renameRoutes(routine, names) }),
+      ...(wait && { wait: renameWait(wait, names) }),
+    };
   });
 
 /** Lists the ways to keep `size` nodes. They keep their order, which often breaks ties between ballots. */
