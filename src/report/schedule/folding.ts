@@ -1,6 +1,7 @@
 /** Chooses the steps of a program's schedule that its report prints. The others are only counted. */
 
 import { causalPast } from '../../schedule/causal-past.js';
+import { EMPTY_REPLY } from '../../schedule/idle-steps.js';
 import { type NodeAction, actingNode } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import type { Connections } from './connections.js';
@@ -10,10 +11,6 @@ const TCP_TIMER = /^tcp-(retry|keepalive)$/;
 
 /** What RPC libraries exchange before a connection's first call. */
 const GREETING = /^(CONNECT \S+|200 Connected to Go RPC|HTTP\/2( (settings|window|ping),?)+)$/;
-
-/** A success without a body, in HTTP or from a method. Java's text of the first has its headers. */
-const EMPTY_REPLY =
-  /^(20\d( OK| Created| Accepted| No Content)?( \{\})?|HTTP\/1\.\d 20\d .*content-length: 0\b.*|\S+ reply( \{\})?)$/i;
 
 /** Steps go by their numbers, which are indices of the history. */
 export interface StepTraits {
@@ -45,9 +42,11 @@ export function isIdleReply(
   return isPlain && EMPTY_REPLY.test(text);
 }
 
-/** A paused thread's timer is no timeout. */
+export const endsPause = (action: NodeAction): boolean =>
+  action.do === 'fire' && action.timer === 'pause';
+
 export const isTimeout = (action: NodeAction): boolean =>
-  action.do === 'fire' && action.timer !== 'pause';
+  action.do === 'fire' && !endsPause(action);
 
 /** The messages that follow show what such a step did. A paused thread's timer shows a race. */
 export const isRoutine = (action: NodeAction): boolean =>

@@ -473,7 +473,7 @@ describe('a run that ends in a wrong decision', () => {
     [13, 'pause', 27],
   ])('after %i rounds with the timer %s has %i lines', (rounds, timer, lineCount) => {
     const run = Array.from({ length: rounds }, (_, round) => {
-      const ping = datagram('n1', 'n2', `ping ${round}`);
+      const ping = datagram('n1', 'n2', `ping ${String.fromCharCode(97 + round)}`);
       return [fire(timer, ping), deliver(ping)];
     }).flat();
     const lines = showFailure([propose(), ...run]);
@@ -595,5 +595,30 @@ describe('with --verbose, a message', () => {
       `sent to n2: ${shown}`,
       `2. deliver n1 -> n2: ${shown}`,
     ]);
+  });
+});
+
+describe('heartbeats in a long schedule', () => {
+  const beatsOf = (...commits: number[]): Step[] =>
+    commits.flatMap((commit) => {
+      const beat = datagram('n1', 'n2', `beat commit=${commit}`);
+      return [fire('tick', beat), deliver(beat)];
+    });
+  const run = [propose(), ...beatsOf(...Array<number>(20).fill(1), ...Array<number>(20).fill(2))];
+
+  it('share a line for as long as they bring no news', () => {
+    expect(bodyOf(run)).toEqual([
+      '2. fire timer "tick" of n1',
+      '3. deliver n1 -> n2: beat commit=1',
+      '4-41. time passes, and messages repeat: n1 -> n2: beat commit=1 (19 times)',
+      '42. fire timer "tick" of n1',
+      '43. deliver n1 -> n2: beat commit=2',
+      '44-81. time passes, and messages repeat: n1 -> n2: beat commit=2 (19 times)',
+    ]);
+  });
+
+  it('keep their own line if they have an effect or fail', () => {
+    expect(numbersOf(run.with(20, printing(run[20]!)))).toBe('2 3 4-19 20 21 22-41 42 43 44-81');
+    expect(numbersOf(run, 81)).toBe('2 3 4-41 42 43 44-79 80 81');
   });
 });

@@ -2,12 +2,14 @@
 
 import { plural } from '../../base/base.js';
 import { truncateText } from '../../base/truncate-text.js';
+import { findIdleSteps, wordingOf } from '../../schedule/idle-steps.js';
 import { type Envelope, type NodeAction, actingNode, countTicks } from '../../schedule/schedule.js';
 import { segmentOf } from '../../schedule/segment.js';
 import { formatNodeAction, listTimers, sentTextOf } from './action-text.js';
 import { Connections, type ProgramMessage } from './connections.js';
 import {
   type StepTraits,
+  endsPause,
   findLeadingSteps,
   isBookkeeping,
   isIdleReply,
@@ -22,6 +24,8 @@ const MAX_TEXT_CHARS = 1000;
 
 /** As many as fit a screen. */
 const MAX_LINES = 25;
+
+const MIN_JOINED_HEARTBEATS = 2;
 
 export interface SocketLine {
   /** The steps on this line. */
@@ -51,7 +55,8 @@ export const usesSockets = (history: readonly Moment[]): boolean =>
 
 /**
  * Folds the steps that do not lead to `outcomes`, if there are any, and those of TCP. A schedule that
- * is still too long also loses the empty replies, timers and duplications that show nothing else.
+ * is still too long also loses the empty replies, timers and duplications that show nothing else,
+ * and has one line for each stretch of heartbeats.
  */
 export function listSocketLines(
   history: readonly Moment[],
@@ -74,7 +79,19 @@ export function listSocketLines(
     (isIdleReply(history[step]!, step, connections) ||
       (leading !== undefined && isRoutine(actionOf(step)) && !notes.has(step)));
   const major = shown.filter((step) => !isMinor(step));
-  return arrange(history, connections, traits, major, notes);
+  const idle = findIdleSteps(
+    history.map((moment, step) => {
+      const message = messageOf(moment, step, connections);
+      const cause = message?.sentIn ?? moment.origin?.sentIn;
+      return {
+        action: moment.action,
+        text: message?.text,
+        cause,
+        hasEffects: step > 0 && (!isPlain(step) || endsPause(actionOf(step))),
+      };
+    }),
+  );
+  return arrange(history, connections, traits, major, notes, idle);
 }
 
 function arrange(
@@ -83,10 +100,12 @@ function arrange(
   { isMarked, hasEffects }: StepTraits,
   shown: readonly number[],
   notes: ReadonlyMap<number, readonly string[]>,
+  idle: ReadonlySet<number> = new Set(),
 ): SocketLine[] {
   const actionOf = (step: number): NodeAction => history[step]!.action!;
   const isPlain = (step: number): boolean => !isMarked(step) && !hasEffects(step);
   const deliveries = listDeliveries(history, connections, new Set(shown));
+  const taken = new Set<number>();
 
   const shownBetween = (after: number, before: number): number[] =>
     shown.filter((step) => after < step && step < before);
@@ -143,6 +162,23 @@ function arrange(
     };
   }
 
+  function joinHeartbeats(index: number): Entry | undefined {
+    let end = index;
+    while (idle.has(shown[end] ?? -1)) end++;
+    const numbers = shown.slice(index, end).filter((step) => !taken.has(step));
+    const repeats = numbers.flatMap((step) => deliveries.get(step) ?? []);
+    if (repeats.length < MIN_JOINED_HEARTBEATS) return undefined;
+    const groups = Map.groupBy(repeats, ({ from, to, text }) => `${from} ${to} ${wordingOf(text)}`);
+    const parts = [...groups.values()].map((alike) => {
+      const { from, to, text } = alike.at(-1)!;
+      return `${from} -> ${to}: ${truncateText(text, MAX_PAIRED_CHARS)} (${plural(alike.length, 'time')})`;
+    });
+    return {
+      numbers,
+      text: truncateText(`time passes, and messages repeat: ${parts.join('; ')}`, MAX_TEXT_CHARS),
+    };
+  }
+
   /** Joins the copies of a broadcast, if they get the same reply. */
   function joinCopies(first: Entry | undefined, second: Entry): Entry | undefined {
     if (first?.route === undefined || first.route.start !== second.route?.start) return undefined;
@@ -161,10 +197,10 @@ function arrange(
   }
 
   const entries: Entry[] = [];
-  const taken = new Set<number>();
   for (const [index, step] of shown.entries()) {
     if (taken.has(step)) continue;
-    const entry = pairWithReply(step) ?? joinTimers(index) ?? describeStep(step);
+    const entry =
+      joinHeartbeats(index) ?? pairWithReply(step) ?? joinTimers(index) ?? describeStep(step);
     for (const number of entry.numbers) taken.add(number);
     const joined = joinCopies(entries.at(-1), entry);
     if (joined !== undefined) entries.pop();
