@@ -228,8 +228,7 @@ export class ClusterHarness {
           if (wanted === true || wanted === signatureOfUncaught(uncaught.message))
             throw uncaughtError(uncaught);
           const run = { ...uncaught, actions: cluster.performedActions, setup };
-          if (joining && hasEarlyFaults(cluster) && this.modes.followsSavedRun !== true)
-            this.holdEarlyError(run);
+          if (joining && hasEarlyFaults(cluster)) this.holdEarlyError(run);
           else addUncaught(this.statistics, run);
         },
       },

@@ -61,7 +61,8 @@ test('a new field changes neither verdict', async () => {
 
 test('a bug does not pass because one kind of message was renamed', async () => {
   const encode: Encode = (type, value) => plain(type === 'grant' ? 'allow' : type, value);
-  expect(await replay(arbiter('grant', encode))).toMatchObject({
+  expect((await replay(arbiter('grant', encode))).verdict).toBe('unsafe');
+  expect(await replay(arbiter('ignore', encode))).toMatchObject({
     verdict: 'inconclusive',
     summary: expect.stringContaining('"allow" in place of the message "grant"'),
   });
@@ -70,7 +71,7 @@ test('a bug does not pass because one kind of message was renamed', async () => 
 test('a substitute is never a message that a later action names', async () => {
   const [propose, ...deliveries] = request('n1', 'x');
   const report = await replay(arbiter('ignore'), [propose!, request('n1', 'y')[1]!, ...deliveries]);
-  expect(report.replay).toEqual({ matched: 3, changed: 0, skipped: 1 });
+  expect(report.replay).toEqual({ matched: 3, changed: 0, skipped: 1, departedAt: 2 });
 });
 
 test('a schedule without a decision passes only if the nodes report decisions', async () => {

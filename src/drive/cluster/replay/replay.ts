@@ -3,19 +3,13 @@
  * follows the schedule as closely as the nodes allow, and checks that it still fits them.
  */
 
-import { count, plural } from '../../../base/base.js';
+import { plural } from '../../../base/base.js';
 import { isSameJson } from '../../../base/objects.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { formatSetting } from '../../../report/schedule/setting-text.js';
 import { DECLARATIONS, isRuledOut, listFaults } from '../../../schedule/machine-faults.js';
 import { withSavedPools } from '../../../schedule/pools.js';
-import {
-  type NodeAction,
-  type Schedule,
-  cutOf,
-  keepsWrites,
-  setupOf,
-} from '../../../schedule/schedule.js';
+import { type Schedule, cutOf, keepsWrites, setupOf } from '../../../schedule/schedule.js';
 import type { SentMessage } from '../../../trace/wire/wire.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { Disks } from '../../adapter/temp-folder.js';
@@ -26,23 +20,26 @@ import { watchJoining } from '../probes/start-probe.js';
 import { type ClusterCoverage, coverageOfRun, replicaJumpsOf } from '../progress/coverage.js';
 import { addCheck } from '../progress/statistics.js';
 import { isAssertion } from '../recording/node-failure.js';
-import { type FactsListener, type ReplayFit, type SuiteFacts, NO_SEARCH } from '../report/facts.js';
+import { type FactsListener, type SuiteFacts, NO_SEARCH } from '../report/facts.js';
 import { toleratesAssertions } from '../report/selection.js';
 import { EXCUSED_REPLAY, describeUnfinishedCheck } from '../report/unjudged-checks.js';
 import { type StepAnswer, canCutSteps } from '../run/cut-steps.js';
 import type { NodeHosts } from '../run/hosts.js';
 import type { Excuse } from '../run/phase-ending.js';
 import { reusedBallotRuns } from '../scripts/reused-ballot.js';
-import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
-import type { Step } from '../shrink/step.js';
 import { listFailures } from '../triage/distinct-failures.js';
-import { type ReportedFailure, judgeFailure } from '../triage/failures.js';
+import { type ReportedFailure, classifyFailure, judgeFailure } from '../triage/failures.js';
 import { gatherAfterError, gatherFacts } from '../triage/suite-facts.js';
 import { findAlikeChoices } from './alike-choices.js';
-
-/** A fix can prevent everything after the bug, but not the messages that lead up to it. */
-const MIN_MATCHED_SHARE = 0.25;
+import {
+  type Attempt,
+  attemptSchedule,
+  closestOf,
+  countMatches,
+  findDeparture,
+  worstOf,
+} from './attempts.js';
 
 type Ending = Pick<SearchSetup, 'endsAtUncaught'>;
 
@@ -76,24 +73,23 @@ export async function replaySchedule(
   // On arbitrary clocks, even a lease that has been fixed would fail.
   const requestMismatch = findRequestMismatch(schedule, hosts);
   const refusal = requestMismatch ?? (hosts.hello.clocks ? undefined : changedClocks);
-  // A node that dies if it cannot join is excused, as it was in the search.
-  const joining =
-    schedule.calmMs === 0 &&
-    (await watchJoining(new ClusterHarness(hosts, disks, harness.options)));
-  if (joining) harness.traits = { ...harness.traits, joining };
-  const adaptedRun = new AdaptedRun(
-    refusal === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
-    'saved',
-  );
-  let run: ClusterRun;
+  let attempts: Attempt[];
   try {
-    run = await perform(harness, schedule, ending, (cluster) => adaptedRun.actionsFor(cluster));
+    const saved = refusal === undefined ? schedule : { actions: [] };
+    attempts = await attemptSchedule(harness, saved, setupFor(harness, schedule, ending));
   } catch (error) {
     return gatherAfterError(harness, error);
   }
-  const counterparts = counterpartsOf(schedule, adaptedRun.performedSteps);
-  const counts = countMatches(schedule, counterparts);
-  const hasDiverged = counts.changed + counts.skipped > 0;
+  // A node that dies if it cannot join is excused, as it was in the search.
+  if (schedule.calmMs === 0 && harness.statistics.uncaught.size > 0) {
+    const joining = await watchJoining(new ClusterHarness(hosts, disks, harness.options));
+    if (joining) harness.traits = { ...harness.traits, joining };
+    if (joining?.fatalError !== undefined) harness.statistics.uncaught.clear();
+  }
+  const { run } = worstOf(attempts);
+  const closest = classifyFailure(run) === null ? closestOf(attempts) : worstOf(attempts);
+  const departedAt = findDeparture(schedule, attempts[0]!);
+  const hasDiverged = departedAt !== undefined;
   const found = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
   const { error, checks = [] } = run;
   for (const check of checks) addCheck(harness.statistics, check);
@@ -119,7 +115,7 @@ export async function replaySchedule(
   // faults shows whether the nodes report decisions, and what their messages look like.
   const probe = new ClusterHarness(hosts, disks, harness.options);
   const hasFailed = error !== undefined || failures[0]?.result.verdict === 'unsafe';
-  const runs = [run];
+  const runs = attempts.map((attempt) => attempt.run);
   const isEmpty = schedule.actions.length === 0 && schedule.settings === undefined;
   if (!hasFailed && !isEmpty && (hasDiverged || !harness.statistics.hasDecided))
     try {
@@ -127,7 +123,8 @@ export async function replaySchedule(
     } catch (probeError) {
       return gatherAfterError(probe, probeError);
     }
-  let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
+  let mismatch =
+    hasDiverged && !hasFailed ? findMismatch(schedule, closest.counterparts, runs) : undefined;
   if (!hasFailed)
     mismatch =
       refusal ?? changedClocks ?? (await findSettingMismatch(harness, schedule, runs)) ?? mismatch;
@@ -146,7 +143,8 @@ export async function replaySchedule(
     replayed: {
       actionCount: schedule.actions.length,
       fit: {
-        ...counts,
+        ...countMatches(schedule.actions, closest),
+        ...(hasDiverged && { departedAt }),
         ...(mismatch !== undefined && { mismatch }),
         ...(excusedStall !== undefined && { excusedStall }),
         ...(changedClocks !== undefined && { changedClocks }),
@@ -197,9 +195,12 @@ async function performWithoutFaults(
   harness: ClusterHarness,
   schedule: Schedule,
 ): Promise<ClusterRun> {
-  const run = await perform(harness, schedule, { endsAtUncaught: true }, [
-    { do: 'quiet', node: harness.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
-  ]);
+  const run = await harness.run(
+    [{ do: 'quiet', node: harness.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps }],
+    'none',
+    true,
+    setupFor(harness, schedule, { endsAtUncaught: true }),
+  );
   if (run.error !== undefined) throw run.error;
   return run;
 }
@@ -268,32 +269,10 @@ async function findSettingMismatch(
   );
 }
 
-function perform(
-  harness: ClusterHarness,
-  schedule: Schedule,
-  ending: Ending,
-  actions: Parameters<ClusterHarness['run']>[0],
-): Promise<ClusterRun> {
-  const setup = setupOf(withSavedPools(schedule, harness.hosts.hello));
-  return harness.run(actions, 'none', true, { ...setup, ...ending });
-}
-
-/** For each saved action, the action that was performed in its place, if any. */
-type Counterparts = readonly (NodeAction | undefined)[];
-
-function counterpartsOf({ actions }: Schedule, performedSteps: readonly Step[]): Counterparts {
-  const performed = new Map(performedSteps.map(({ id, action }) => [id, action]));
-  // A liveness check that passes at once takes no step.
-  return actions.map((action, id) => (action.do === 'quiet' ? action : performed.get(id)));
-}
-
-function countMatches({ actions }: Schedule, counterparts: Counterparts): ReplayFit {
-  const matched = counterparts.filter((action) => action !== undefined).length;
-  const unchanged = actions.filter((action, index) =>
-    isSameJson(action, counterparts[index] ?? null),
-  ).length;
-  return { matched, changed: matched - unchanged, skipped: actions.length - matched };
-}
+const setupFor = ({ hosts }: ClusterHarness, schedule: Schedule, ending: Ending): SearchSetup => ({
+  ...setupOf(withSavedPools(schedule, hosts.hello)),
+  ...ending,
+});
 
 const messagesSentIn = ({ cluster }: ClusterRun): unknown[] =>
   cluster.answers.flatMap(({ out = [] }: { out?: readonly SentMessage[] }) =>
@@ -303,19 +282,18 @@ const messagesSentIn = ({ cluster }: ClusterRun): unknown[] =>
 /** Says why a pass would not show that the bug is fixed, or returns undefined if it would. */
 function findMismatch(
   schedule: Schedule,
-  counterparts: Counterparts,
+  counterparts: Attempt['counterparts'],
   runs: readonly ClusterRun[],
 ): string | undefined {
   const actions = schedule.actions.slice(0, schedule.continuedAfter);
   const savedMessages = actions.flatMap((action) => ('message' in action ? [action.message] : []));
   const formatMismatch = findFormatMismatch(savedMessages, runs.flatMap(messagesSentIn));
   if (formatMismatch !== undefined) return formatMismatch;
-  // Any node takes requests, so each kind of action that depends on the node is counted apart.
+  // A fix can prevent nearly everything. Any node takes requests, so each kind of action that depends on the node is counted apart.
   for (const kind of ['deliver', 'fire', 'crash']) {
     const outcomes = counterparts.filter((_, index) => actions[index]?.do === kind);
-    const matchedCount = outcomes.filter((action) => action !== undefined).length;
-    if (matchedCount < MIN_MATCHED_SHARE * outcomes.length)
-      return `${count(matchedCount)} of its ${plural(outcomes.length, `"${kind}" action`)} could be performed`;
+    if (outcomes.length > 0 && outcomes.every((action) => action === undefined))
+      return `0 of its ${plural(outcomes.length, `"${kind}" action`)} could be performed`;
   }
   return undefined;
 }

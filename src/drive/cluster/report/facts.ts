@@ -211,6 +211,8 @@ export interface ReplayFit {
   /** The matched actions whose message differs from the saved one. */
   readonly changed: number;
   readonly skipped: number;
+  /** The number of the first action that was skipped or changed. */
+  readonly departedAt?: number;
   /** Why the schedule does not fit the nodes. The replay then cannot pass. */
   readonly mismatch?: string;
   /** Set if the mismatch is a stall that a correct cluster may have too. */

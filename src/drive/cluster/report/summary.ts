@@ -1,5 +1,6 @@
 /** Writes the headline of a cluster report, after its verdict. */
 
+import { count, plural } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
@@ -8,7 +9,7 @@ import { ASSERTION, describeFailing } from '../recording/node-failure.js';
 import { type Assessment, describeNoDecision, mayPass, unknownImpacts } from './assessment.js';
 import { describeGuarantees } from './assumptions.js';
 import { listCaveats } from './caveats.js';
-import type { FailureFacts, ReplayFit } from './facts.js';
+import type { FailureFacts, ReplayFacts, ReplayFit } from './facts.js';
 import type { ClusterFinding } from './finding.js';
 import { replayGapOf } from './gaps.js';
 import { ONLY_DECISIONS, comparesOnlyDecisions, summarizeRules } from './rules.js';
@@ -31,10 +32,17 @@ export function composeSummary(assessment: Assessment): string {
     caveats.map(({ headline }) => `; ${headline}`).join('') +
     (mayPass(verdict) ? describeWeakSearch(reached) : '') +
     (isShortPass(suite, verdict) ? SHORT_SEARCH : '') +
+    (replayed && mayPass(verdict) ? describeDeparture(replayed) : '') +
     describeChangedClocks(replayed?.fit) +
     (nondeterminism === null ? '' : '; the nodes are not deterministic')
   );
 }
+
+const describeDeparture = ({ actionCount, fit: { matched, departedAt } }: ReplayFacts): string =>
+  departedAt === undefined
+    ? ''
+    : `; the nodes matched ${count(matched)} of its ${plural(actionCount, 'step')}, ` +
+      `and first departed from it in step ${count(departedAt)}`;
 
 /** A failure within the nodes' own bound counts, but it may not be the one that was saved. */
 const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> = {}): string =>
