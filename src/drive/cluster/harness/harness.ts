@@ -132,10 +132,7 @@ export class ClusterHarness {
    * runs repeatable. Sorting always would change the run that a seed gives other nodes.
    */
   sortsOutput: boolean;
-  traits: NodeTraits & {
-    /** The calm start that the largest cluster of the search has been seen to need. */
-    readonly maxCalmMs?: number;
-  };
+  traits: NodeTraits;
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
   private usesPrecheck: boolean;

@@ -20,6 +20,8 @@ export interface NodeTraits {
   readonly writtenFiles?: readonly string[];
   /** Set if a program's nodes talk to each other before any request. */
   readonly joining?: Joining;
+  /** The calm start that the largest cluster of the search has been seen to need. */
+  readonly maxCalmMs?: number;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
   readonly pace?: Pace;
