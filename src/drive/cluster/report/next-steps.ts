@@ -87,7 +87,7 @@ export function listNextSteps(assessment: Assessment): string[] {
   // A program starts with a run without faults, which needs little time to decide.
   const mayHaveLackedTime =
     lackOfTime !== undefined && !evidence.tested && suite.options.program === undefined;
-  return [
+  const steps = [
     ...(suite.looksLikeRegister ? [adviseDeclaringRegister(new Terms(hello))] : []),
     ...(undeclaredRoles === undefined ? [] : [undeclaredRoles]),
     ...(caps?.sockets === true && findings.filter(isConflict).some(hasSeparateNodes)
@@ -102,7 +102,7 @@ export function listNextSteps(assessment: Assessment): string[] {
       ? [adviseProtocolEvents(suite)]
       : []),
     ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${lackOfEvidence}.`] : []),
-    ...new Set(decisiveGaps.flatMap(({ remedy }) => remedy ?? [])),
+    ...decisiveGaps.flatMap(({ remedy }) => remedy ?? []),
     ...(failures.some(({ needsDuplicate }) => needsDuplicate) ? [adviseOnDuplicates(hello)] : []),
     ...(!outcomesOnly && hasIncompletePhase2Log(suite) && findings.some(lacksVotes)
       ? [adviseProtocolEvents(suite, 'The report can then name the step that causes this failure.')]
@@ -114,6 +114,7 @@ export function listNextSteps(assessment: Assessment): string[] {
     ...(onlyLacksRuns && !lacksKinds ? [adviseMoreRuns(suite)] : []),
     ...adviseOnEdgeValue(suite.ending),
   ];
+  return [...new Set(steps)];
 }
 
 /** Suggests the options that help when a limit was reached. */
