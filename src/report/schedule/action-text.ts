@@ -1,5 +1,6 @@
 /** Formats the actions of a schedule and their messages. */
 
+import { plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
@@ -90,17 +91,26 @@ export const formatWholeAction = (action: NotedAction): string => formatAction(a
 const nameTimer = ({ timer, node, setAt }: NotedAction & { do: 'fire' }): string =>
   `${setAt?.join('+') ?? JSON.stringify(timer)} of ${node}`;
 
+/** The lines are those of an action's last tick, which may be the only timeout. */
+const formatSilentTicks = (ticks = 1): string =>
+  ticks === 1 ? '' : `, after ${plural(ticks - 1, 'silent tick')}`;
+
 /** Lists the timers that these actions fire, for example `"tick" of n1 (3 times)`. */
 export function listTimers(actions: readonly NotedAction[]): string {
   const counts = new Map<string, number>();
-  for (const action of actions)
-    if (action.do === 'fire') increment(counts, nameTimer(action), action.ticks);
+  for (const action of actions) {
+    if (action.do !== 'fire') continue;
+    const { ticks = 1, setAt, node } = action;
+    if (ticks > 1)
+      increment(counts, setAt ? `a silent tick of ${node}` : nameTimer(action), ticks - 1);
+    increment(counts, nameTimer(action));
+  }
   return [...counts].map(([timer, times]) => timer + formatTicks(times)).join(', ');
 }
 
 function formatAction(action: NotedAction, isWhole: boolean): string {
   if (action.do === 'fire' && action.setAt !== undefined)
-    return `fire timer ${nameTimer(action)}${isWhole ? ` (${JSON.stringify(action.timer)})` : ''}${formatTicks(action.ticks)}`;
+    return `fire timer ${nameTimer(action)}${isWhole ? ` (${JSON.stringify(action.timer)})` : ''}${formatSilentTicks(action.ticks)}`;
   const format = (value: unknown): string =>
     truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
   function formatMessage(envelope: NotedEnvelope): string {

@@ -171,7 +171,11 @@ function arrange(
     const groups = Map.groupBy(repeats, ({ from, to, text }) => `${from} ${to} ${wordingOf(text)}`);
     const parts = [...groups.values()].map((alike) => {
       const { from, to, text } = alike.at(-1)!;
-      return `${from} -> ${to}: ${truncateText(text, MAX_PAIRED_CHARS)} (${plural(alike.length, 'time')})`;
+      // A number that keeps rising may be a ballot.
+      const ends = [...new Set([alike[0]!.text, text])].map((end) =>
+        truncateText(end, MAX_PAIRED_CHARS),
+      );
+      return `${from} -> ${to}: ${ends.join(' up to ')} (${plural(alike.length, 'time')})`;
     });
     return {
       numbers,
