@@ -123,6 +123,16 @@ export async function watchJoining(
   return { calmMsPerNode: calmMs / harness.nodes.length, ...(fatalError && { fatalError }) };
 }
 
+/** Returns a calm start for nodes that have not joined by the end of the saved one. Throws DriverError. */
+export async function findLongerCalmStart(
+  harness: ClusterHarness,
+  savedMs: number,
+): Promise<number | undefined> {
+  const joining = await watchJoining(harness, false);
+  const calmMs = Math.ceil(harness.nodes.length * (joining?.calmMsPerNode ?? 0));
+  return calmMs > calmAfter(savedMs) ? calmMs : undefined;
+}
+
 /**
  * The calm start grows with the cluster, since nodes may join one after another. Most join at once,
  * so this watches one such start of `size` nodes, and returns the time that will do. Throws DriverError.

@@ -86,7 +86,9 @@ test('only the recording shows that a node now asks twice, although every step m
 
 test('the adapted run is an ordinary schedule', async () => {
   const module = arbiter({ timeout: 25 });
-  const { actions } = (await replay(module)).findings[0]!;
+  const { summary, findings } = await replay(module);
+  expect(summary).toContain('the replay adapted the schedule');
+  const { actions } = findings[0]!;
   expect(await replay(module, [...actions])).toMatchObject({
     verdict: 'unsafe',
     replay: { matched: actions.length, changed: 0, skipped: 0 },
@@ -97,7 +99,7 @@ test('a pass says how much has matched and where the nodes departed, and advises
   const report = await replay(arbiter({ timeout: 12, isFixed: true }));
   expect(report.replay).toMatchObject({ matched: 33, skipped: 1, departedAt: 12 });
   expect(report.summary).toContain(
-    'matched 33 of its 34 steps, and first departed from it in step 12',
+    'first departed from it in step 12, and the replay matched 33 of its 34 steps',
   );
   expect(describeClusterReport(report).join(' ')).toContain('search without --replay');
 });

@@ -1,7 +1,7 @@
 /**
  * Runs a saved schedule, first as it stands. If the nodes depart from it and do not fail, it is
  * adapted to them. Nothing tells which of their timeouts have changed, so that is tried in several
- * manners. Each run is one that the search could have made, so any failure is a true one.
+ * manners. Each run has only faults that a search could have chosen, so a failure in it counts.
  */
 
 import { isSameJson } from '../../../base/objects.js';

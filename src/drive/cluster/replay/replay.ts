@@ -16,7 +16,7 @@ import type { Disks } from '../../adapter/temp-folder.js';
 import { wantsReads } from '../declarations/request-ids.js';
 import { type ClusterRun, type SearchSetup, ClusterHarness } from '../harness/harness.js';
 import { type ClusterOptions, CLUSTER_DEFAULTS, reportsEachFailure } from '../options/options.js';
-import { watchJoining } from '../probes/start-probe.js';
+import { findLongerCalmStart, watchJoining } from '../probes/start-probe.js';
 import { type ClusterCoverage, coverageOfRun, replicaJumpsOf } from '../progress/coverage.js';
 import { addCheck } from '../progress/statistics.js';
 import { isAssertion } from '../recording/node-failure.js';
@@ -87,9 +87,19 @@ export async function replaySchedule(
     if (joining?.fatalError !== undefined) harness.statistics.uncaught.clear();
   }
   const { run } = worstOf(attempts);
-  const closest = classifyFailure(run) === null ? closestOf(attempts) : worstOf(attempts);
+  const worstKind = classifyFailure(run);
+  const closest = worstKind === null ? closestOf(attempts) : worstOf(attempts);
   const departedAt = findDeparture(schedule, attempts[0]!);
   const hasDiverged = departedAt !== undefined;
+  // Nodes that now join later would get a longer calm start in a search, too.
+  const isUnsafe = worstKind === 'consensus' || worstKind === 'safety';
+  const mayNeedCalm = !isUnsafe && (worstKind === 'stuck' || harness.statistics.uncaught.size > 0);
+  if (hasDiverged && mayNeedCalm && hosts.caps.sockets === true && schedule.calmMs !== 0) {
+    const watcher = new ClusterHarness(hosts, disks, harness.options);
+    const calmMs = await watcher.attempt(() => findLongerCalmStart(watcher, schedule.calmMs ?? 0));
+    if (typeof calmMs === 'number')
+      return replaySchedule(hosts, disks, { ...schedule, calmMs }, options, ending);
+  }
   const found = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
   const { error, checks = [] } = run;
   for (const check of checks) addCheck(harness.statistics, check);
@@ -145,6 +155,7 @@ export async function replaySchedule(
       fit: {
         ...countMatches(schedule.actions, closest),
         ...(hasDiverged && { departedAt }),
+        ...(run !== attempts[0]!.run && { isAdapted: true }),
         ...(mismatch !== undefined && { mismatch }),
         ...(excusedStall !== undefined && { excusedStall }),
         ...(changedClocks !== undefined && { changedClocks }),

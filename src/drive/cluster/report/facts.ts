@@ -213,6 +213,8 @@ export interface ReplayFit {
   readonly skipped: number;
   /** The number of the first action that was skipped or changed. */
   readonly departedAt?: number;
+  /** True if the failure is not in the saved run, but in one that was adapted to the nodes. */
+  readonly isAdapted?: true;
   /** Why the schedule does not fit the nodes. The replay then cannot pass. */
   readonly mismatch?: string;
   /** Set if the mismatch is a stall that a correct cluster may have too. */

@@ -33,6 +33,7 @@ export function composeSummary(assessment: Assessment): string {
     (mayPass(verdict) ? describeWeakSearch(reached) : '') +
     (isShortPass(suite, verdict) ? SHORT_SEARCH : '') +
     (replayed && mayPass(verdict) ? describeDeparture(replayed) : '') +
+    (replayed?.fit.isAdapted ? describeAdaptation(replayed.fit) : '') +
     describeChangedClocks(replayed?.fit) +
     (nondeterminism === null ? '' : '; the nodes are not deterministic')
   );
@@ -41,8 +42,11 @@ export function composeSummary(assessment: Assessment): string {
 const describeDeparture = ({ actionCount, fit: { matched, departedAt } }: ReplayFacts): string =>
   departedAt === undefined
     ? ''
-    : `; the nodes matched ${count(matched)} of its ${plural(actionCount, 'step')}, ` +
-      `and first departed from it in step ${count(departedAt)}`;
+    : `; the nodes first departed from it in step ${count(departedAt)}, ` +
+      `and the replay matched ${count(matched)} of its ${plural(actionCount, 'step')} to theirs`;
+
+const describeAdaptation = ({ departedAt = 1 }: ReplayFit): string =>
+  `; the replay adapted the schedule, since the nodes departed from it in step ${count(departedAt)}`;
 
 /** A failure within the nodes' own bound counts, but it may not be the one that was saved. */
 const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> = {}): string =>

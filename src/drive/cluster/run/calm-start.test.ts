@@ -23,6 +23,7 @@ interface Habits {
   /** Returns the error, if any, that a message causes. */
   readonly raises?: (kind: string, isJoined: boolean) => string | false;
   readonly proposesItself?: true;
+  readonly secondMs?: number;
   readonly takesOneRequest?: true;
   /** When it writes its only file. */
   readonly writesAt?: 'start' | 'welcome';
@@ -64,7 +65,9 @@ function joining(habits: Habits): NodeModule {
         return proposesItself && node.propose('x');
       }
       return {
-        start: () => ({ timers: isJoined ? [] : [{ id: 'join', after: 1000 * index }] }),
+        start: () => ({
+          timers: isJoined ? [] : [{ id: 'join', after: (habits.secondMs ?? 1000) * index }],
+        }),
         propose: (value) =>
           isJoined && !(takesOneRequest && index + requestCount++ > 0)
             ? node.propose(value)
@@ -192,6 +195,23 @@ describe('a calm start', () => {
     expect(text).not.toContain('welcome"}');
     expect((await drive(habits, { replay })).verdict).toBe('unsafe');
     expect(readSchedule(text.replace('"calmMs":', '"calmMs":-'))).toContain('"calmMs" must');
+  });
+
+  test('grows in a replay if the nodes now join later', async () => {
+    const saved = await drive({ unwelcome: 'dies', bug: 'own-value' }, { nodes: 3 });
+    const schedule = recordedScheduleOf(saved.findings[0]!, saved);
+    const actions = ['join', 'unwelcome'].map(
+      (timer) => ({ do: 'fire', node: 'n3', timer }) as const,
+    );
+    const replay = { ...schedule, actions: [...actions, ...schedule.actions] };
+    const later = { unwelcome: 'dies', secondMs: 5000 } as const;
+    expect((await drive(later, { replay })).findings).toEqual([]);
+    expect((await drive({ ...later, bug: 'own-value' }, { replay })).verdict).toBe('unsafe');
+  });
+
+  test('is not skipped because the time is over', async () => {
+    const { verdict, findings } = await drive({ unwelcome: 'dies' }, { isLate: () => true });
+    expect([verdict, findings]).toEqual(['inconclusive', []]);
   });
 
   test('hides no stall or error that comes later', async () => {

@@ -3,7 +3,7 @@ import {
   createHarnessOf,
   createThreeNodeHarness,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import type { NodeAction } from '../../../schedule/schedule.js';
+import { type NodeAction, countTicks } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options/options.js';
 import { targetFor } from '../triage/failures.js';
@@ -122,13 +122,13 @@ test.each([3, 5])(
     const { run } = await shrinkAnnouncements({ nodes });
     expect(run.cluster.nodes).toHaveLength(nodes);
     // Each value needs its request, a round of ticks and a delivery.
-    expect(run.actions).toHaveLength(2 * (TICKS_PER_ROUND + 2));
+    expect(countTicks(run.actions)).toBe(2 * (TICKS_PER_ROUND + 2));
   },
 );
 
 test('the ticks of a timeout do not each cost a trial', { tags: 'long' }, async () => {
   const { run, runCount } = await shrinkAnnouncements({ nodes: 5 });
-  expect(runCount).toBeLessThan(run.actions.length);
+  expect(runCount).toBeLessThan(countTicks(run.actions));
 });
 
 test('a crash becomes a plain one if the failure needs no unsynced write', async () => {
