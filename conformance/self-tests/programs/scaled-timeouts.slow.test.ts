@@ -2,7 +2,7 @@
 // replayed on a copy of its program with other timeouts, while ticks and heartbeats stay as they are.
 
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../src/testing/cli.js';
 import { sampleSize } from '../../../src/testing/sample.js';
@@ -57,8 +57,10 @@ const PROGRAMS = TIMEOUTS.slice(0, sampleSize(2, TIMEOUTS.length)).filter(([name
 describe.each([7, 15])('with timeouts of %i tenths', { timeout: 1_800_000 }, (tenths) => {
   test('nine in ten schedules still fail, and each passes without its bug', () => {
     const outcomes = PROGRAMS.flatMap((program) => {
-      const [[name], cwd] = [program, temporaryFolder()];
-      const adapter = placeScaled(program, tenths, cwd);
+      const [[name], folder] = [program, temporaryFolder()];
+      const adapter = placeScaled(program, tenths, folder);
+      // Node's adapter names its program from its own folder.
+      const cwd = name === 'node_machine' ? dirname(adapter) : folder;
       return bugsOf(name).map((bug) => {
         const schedule = join(import.meta.dirname, `../schedules/${name}/${bug}.json`);
         const replay = (BUG: string) =>
