@@ -185,21 +185,26 @@ const removingWith =
   (name: PathLike): void => {
     const [files, path] = [overlay(), pathOf(name)];
     const hadOld = files.hasOld(path);
-    if (hadOld && fs.statSync(path).isDirectory() && files.list(path).length > 0)
-      throw Object.assign(systemError('ENOTEMPTY', 'rmdir'), { path });
-    remove(files.claim(path));
+    files.change(path, remove);
     files.mask(path);
     if (hadOld) journal().addUnlisted();
     else journal().add('remove', path);
     descriptors.move(path);
   };
 
+/** The node's own copy of an old folder looks empty. */
+function refuseOldEntries(path: string, syscall: string): void {
+  const files = overlay();
+  if (files.hasOld(path) && fs.statSync(path).isDirectory() && files.list(path).length > 0)
+    throw Object.assign(systemError('ENOTEMPTY', syscall), { path });
+}
+
 const unlink = removingWith(fs.unlinkSync);
-const removeFolder = removingWith(fs.rmdirSync);
 
 function rmdir(name: PathLike, options?: Options): void {
   if (options?.recursive !== undefined) throw invalidOption('recursive', 'is no longer supported');
-  removeFolder(name);
+  refuseOldEntries(pathOf(name), 'rmdir');
+  removingWith(fs.rmdirSync)(name);
 }
 
 function rm(name: PathLike, options: Options = {}): void {
@@ -217,7 +222,9 @@ function rm(name: PathLike, options: Options = {}): void {
 function rename(oldName: PathLike, newName: PathLike): void {
   const [files, from, to] = [overlay(), pathOf(oldName), pathOf(newName)];
   const hasOldFiles = files.copy(from) || files.hasOld(to);
-  fs.renameSync(files.claim(from), files.claim(to));
+  const ownFrom = files.claim(from);
+  if (from !== to && fs.existsSync(`${ownFrom}/`)) refuseOldEntries(to, 'rename');
+  files.change(to, (ownTo) => fs.renameSync(ownFrom, ownTo));
   if (from === to) return;
   if (hasOldFiles) journal().addUnlisted();
   else journal().add('rename', from, { to: nameInFolder(to) });

@@ -65,12 +65,25 @@ class Overlay {
 
   /** Returns the real path at which the program finds this one. */
   locate(path: string): string {
-    return path === '' || (!this.isOwn(path) && !this.isMasked(path)) ? path : this.ownPath(path);
+    if (path === '') return path;
+    const isOld = !this.isOwn(path) && !this.isMasked(path);
+    return isOld && (fs.existsSync(path) || !this.isBelowOwnFile(path)) ? path : this.ownPath(path);
+  }
+
+  private isBelowOwnFile(path: string): boolean {
+    const parent = dirname(path);
+    if (parent === path) return false;
+    const status = statusAt(this.ownPath(parent));
+    return status === undefined ? this.isBelowOwnFile(parent) : !status.isDirectory();
   }
 
   noteReading(path: string): void {
     if (this.locate(path) === path && statusAt(path)?.isFile() === true)
       this.readOldFiles.add(path);
+  }
+
+  forgetReading(path: string): void {
+    this.readOldFiles.delete(path);
   }
 
   /** Returns the real path at which the program may change this one. An old file there is gone. */
@@ -79,13 +92,36 @@ class Overlay {
       throw refuse([path], 'reads and changes');
     const old = this.oldStatusAt(path);
     const folder = old?.isDirectory() === true ? path : dirname(path);
-    if (!this.isOwn(folder) && this.oldStatusAt(folder)?.isDirectory() === true)
-      fs.mkdirSync(this.ownPath(folder), { recursive: true });
+    if (!this.isOwn(folder)) this.mirror(folder);
     if (old?.isDirectory() === false) {
       this.masked.add(path);
       fs.writeFileSync(this.ownPath(path), '');
     }
     return this.ownPath(path);
+  }
+
+  /** Makes an old folder the node's own. Throws ENOTDIR if an old file is in its way. */
+  private mirror(folder: string): void {
+    if (this.isMasked(folder)) return;
+    try {
+      fs.statSync(`${folder}/`);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOTDIR') throw error;
+      return;
+    }
+    fs.mkdirSync(this.ownPath(folder), { recursive: true });
+  }
+
+  /** Like `claim`, for a call that may fail. The old file then stays. */
+  change(path: string, call: (ownPath: string) => void): void {
+    const hasOldFile = this.oldStatusAt(path)?.isDirectory() === false;
+    const ownPath = this.claim(path);
+    try {
+      call(ownPath);
+    } catch (error) {
+      if (hasOldFile && this.masked.delete(path)) fs.unlinkSync(ownPath);
+      throw error;
+    }
   }
 
   mask(path: string): void {
