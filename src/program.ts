@@ -17,12 +17,23 @@ export interface ProgramNode {
   onPrint?: (line: string) => unknown;
   /** Runs whenever the program waits, to look for decisions. */
   onStep?: () => unknown;
-  /** Does what `node file args` would, and resolves to the file's exports once the program waits. */
+  /**
+   * Does what `node file args` would, and resolves to the file's exports once the program waits. A
+   * Linux executable is run as it is, and has no exports.
+   */
   run<Exports = unknown>(
     file: string,
     args?: readonly (string | number)[],
     env?: Readonly<Record<string, string | number>>,
   ): Promise<Exports>;
+  /** Runs a Linux executable within this node, such as the program's own client, until it ends. */
+  exec(
+    file: string,
+    args?: readonly (string | number)[],
+    env?: Readonly<Record<string, string | number>>,
+    /** Its standard input, for a client that reads its commands there. */
+    input?: string,
+  ): Promise<{ readonly status: number; readonly stdout: string; readonly stderr: string }>;
   /** Evaluates an expression among the top-level variables of a file that has been loaded. */
   peek(file: string, expression: string): unknown;
   /** Writes a line to standard input. */

@@ -109,10 +109,18 @@ export class Terms {
       : `declare ${this.spellCapability(name, value)} in ${this.place}`;
   }
 
+  /** A native program has an adapter for Node. */
+  private get adapterLanguage(): string | undefined {
+    const { language } = this.hello.implementation;
+    return this.isProgram && /^(C|C\+\+|Rust|native .*)$/.test(language ?? '')
+      ? 'JavaScript'
+      : language;
+  }
+
   /** How a program's adapter forces restarts, and how it ends them. */
   get restartOptions(): { readonly always: string; readonly never: string } {
-    const { language } = this.hello.implementation;
-    if (language === 'Go') return { always: 'Recovers: true', never: 'StoresNothing: true' };
+    if (this.adapterLanguage === 'Go')
+      return { always: 'Recovers: true', never: 'StoresNothing: true' };
     const always = this.spellCapability('crash', true);
     return { always, never: this.ruleOut('crash') };
   }
@@ -123,7 +131,7 @@ export class Terms {
   }
 
   private spellCapability(name: Capability, value: boolean): string {
-    const language = this.writesHello ? undefined : this.hello.implementation.language;
+    const language = this.writesHello ? undefined : this.adapterLanguage;
     if (language === 'Go')
       return `Caps: ${this.isProgram ? 'paxcheck.' : ''}Fields{"${name}": ${value}}`;
     if (language === 'Java') return `"caps", Map.of("${name}", ${value})`;
@@ -134,7 +142,7 @@ export class Terms {
 
   /** How to declare that clocks drift by at most a tenth. */
   get driftOption(): string {
-    const layer = this.isProgram ? this.hello.implementation.language : undefined;
+    const layer = this.isProgram ? this.adapterLanguage : undefined;
     if (layer === 'Go') return 'Clocks: paxcheck.Fields{"drift": 0.1} in Options';
     if (layer === 'JavaScript') return 'clocks: { drift: 0.1 }';
     return layer === 'Java' ? '"clocks", Map.of("drift", 0.1)' : '"clocks": {"drift": 0.1}';

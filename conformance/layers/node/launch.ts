@@ -1,13 +1,16 @@
 /** Runs a Node program's adapter. Its arguments are the adapter, the project, and a folder for scratch. */
 
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Program } from '../../../src/program.js';
 import { type Options, serve } from '../../starters/cluster/javascript/paxos-cluster/host.mjs';
 import { Cluster } from './cluster.js';
 import { findOrigin, formatError, noteAdapterFile } from './frames.js';
 import { followRequests } from './lines.js';
+import { requireShim } from './native/child.js';
+import { isElf, languageOf, readElf } from './native/elf.js';
+import { scratch as nativeScratch } from './native/tools.js';
 import { replaceDatagrams } from './network/datagrams.js';
 import { replaceDns } from './network/dns.js';
 import { dropDates } from './network/http.js';
@@ -74,6 +77,29 @@ async function replaceLibrary(): Promise<void> {
     );
 }
 
+/**
+ * Returns the language of the executable that `start` would run first, if any. The call of `run` never
+ * ends, and whatever else goes wrong will do so again at the first real start.
+ */
+async function findLanguage(runner: Runner): Promise<string | undefined> {
+  const { start, node, program } = runner;
+  const { step } = start;
+  let path = '';
+  node.run = (file) => new Promise(() => (path ||= resolve(file)));
+  start.step = new Step();
+  Promise.try(() => program?.start(node)).catch(() => undefined);
+  await runner.settle();
+  start.step = step;
+  if (!isElf(path)) return undefined;
+  try {
+    readElf(path);
+    requireShim();
+    return languageOf(path);
+  } catch {
+    return undefined; // The step has the reason.
+  }
+}
+
 /** Loads the adapter in a node of its own, whose messages and timers lead nowhere. */
 async function readDeclarations(): Promise<Partial<Program>> {
   const dir = real.fs.mkdtempSync(join(scratch, 'node-'));
@@ -91,13 +117,17 @@ async function readDeclarations(): Promise<Partial<Program>> {
     onUncaught(error);
   });
   await runner.settle();
+  const language = step.error === undefined ? await findLanguage(runner) : undefined;
   runner.leave();
   runner.crash();
   if (step.error !== undefined) return refuse(step.error);
   // A module that the adapter imports fails again at the first start, which blames the program.
   if (origins.includes('program')) return {};
   if (step.uncaught !== undefined) return refuse({ message: step.uncaught });
-  return runner.program ?? refuse({ message: 'no call of serveProgram before its first wait.' });
+  if (runner.program === undefined)
+    return refuse({ message: 'no call of serveProgram before its first wait.' });
+  const { name = 'paxos' } = runner.program as Partial<Program>;
+  return { ...(language && { implementation: { name, language } }), ...runner.program };
 }
 
 function optionsOf(program: Partial<Program>): Options {
@@ -123,6 +153,7 @@ function optionsOf(program: Partial<Program>): Options {
 
 real.process.chdir(project);
 noteAdapterFile(adapter);
+nativeScratch.folder = scratch;
 startWatchdog();
 await replaceLibrary();
 const declared = await readDeclarations();

@@ -13,7 +13,24 @@ const unsentStacks = new WeakMap<object, Stack>();
 
 export const isExplaining = (): boolean => findRunning()?.explains === true;
 
-export const findStack = (): Stack | undefined => (isExplaining() ? listProgramLines() : undefined);
+/** Set while a native program runs, whose lines are not on the stack of JavaScript. */
+let findForeignStack: (() => Stack | undefined) | undefined;
+
+export function withForeignStack<Result>(
+  find: () => Stack | undefined,
+  work: () => Result,
+): Result {
+  const outer = findForeignStack;
+  findForeignStack = find;
+  try {
+    return work();
+  } finally {
+    findForeignStack = outer;
+  }
+}
+
+export const findStack = (): Stack | undefined =>
+  isExplaining() ? (findForeignStack ?? listProgramLines)() : undefined;
 
 /** Also names a timer of the adapter, such as its client's timeout. */
 export function findTimerStack(): Stack | undefined {

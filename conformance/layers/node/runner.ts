@@ -48,7 +48,7 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => real.setImmediate
 export class Runner {
   program: Program | undefined;
   private readonly requests: Requests;
-  private readonly node: ProgramNode;
+  readonly node: ProgramNode;
   private readonly store: Store;
   private hasStarted = false;
   private readonly busyWatchers = new Set<string>();

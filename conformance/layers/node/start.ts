@@ -63,6 +63,8 @@ export class Start {
   hasEnded = false;
   hasHadUncaught = false;
   isPaused = false;
+  /** True once it has started an executable. */
+  isNative = false;
   /** The callbacks that are due in this step. */
   pendingCount = 0;
   /** Grows with whatever could give the program more to do. */

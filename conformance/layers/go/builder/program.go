@@ -32,7 +32,8 @@ import (
 
 const oldestVersion = "go1.26"
 
-const cgoAdvice = `Use a package in pure Go for the test. For go-sqlite3, import modernc.org/sqlite instead, ` +
+const cgoAdvice = `Build the program with cgo, and test its executable: see docs/guides/programs.md#a-native-program. ` +
+	`Or use a package in pure Go. For go-sqlite3, import modernc.org/sqlite instead, ` +
 	`open the driver "sqlite", and run go mod tidy.`
 
 // notAdapters begins the output if the adapter is not at fault, as src/cli/drive/program/go.ts knows.

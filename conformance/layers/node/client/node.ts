@@ -1,11 +1,12 @@
 /** What an adapter sees of one start of a node. */
 
-import { dirname, join, resolve } from 'node:path';
+import { dirname, extname, join, resolve } from 'node:path';
 import type { ProgramNode } from '../../../../src/program.js';
 import { journal } from '../files/journal.js';
 import { callNow } from '../files/later.js';
 import { overlay } from '../files/overlay.js';
 import { modules } from '../modules/registry.js';
+import { isForKernel, launchNative } from '../native/launch.js';
 import { directory } from '../network/addresses.js';
 import { real } from '../real.js';
 import { terminal } from '../runtime/console.js';
@@ -16,11 +17,40 @@ import type { Requests } from './requests.js';
 const findFile = (name: string): string =>
   modules().resolve(resolve(name), join(real.process.cwd(), 'adapter'), false);
 
+/** A name that is not found and has no extension most likely awaits its build. */
+function isNative(name: string): boolean {
+  try {
+    return isForKernel(findFile(name));
+  } catch (error) {
+    if (extname(name) === '') return true;
+    throw error;
+  }
+}
+
 export function createProgramNode(start: Start, requests: Requests): ProgramNode {
   const { id, nodes } = start.host;
   const decisions = new Set<string>();
 
+  const startNative =
+    (isClient: boolean): ProgramNode['exec'] =>
+    async (name, args = [], env = {}, input = '') => {
+      const variables = Object.entries(env).map(([key, value]) => [key, String(value)] as const);
+      return launchNative({
+        path: resolve(name),
+        args: args.map(String),
+        env: { ...ownProcess().env, ...Object.fromEntries(variables) },
+        isClient,
+        input,
+      });
+    };
+
   const run: ProgramNode['run'] = async (name, args = [], env = {}) => {
+    if (isNative(name)) {
+      const isClient = clientWork.getStore() !== undefined;
+      requests.runsScripts ||= isClient;
+      await Promise.race([startNative(isClient)(name, args, env), start.rest()]);
+      return undefined as never;
+    }
     const path = findFile(name);
     const process = ownProcess();
     process.argv.splice(1, Infinity, path, ...args.map(String));
@@ -48,6 +78,7 @@ export function createProgramNode(start: Start, requests: Requests): ProgramNode
 
   return {
     ...{ id, nodes, index: start.index, count: nodes.length, run, decided },
+    exec: startNative(true),
     get hostname() {
       return directory().hostname;
     },

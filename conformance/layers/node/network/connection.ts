@@ -83,7 +83,10 @@ export class Connection extends Stream {
 
   flush(): void {
     const [writes, ending] = [this.unsent.splice(0), this.unsentEnding];
-    const label = writes.length > 0 ? this.labeller.label(Buffer.concat(writes)) : undefined;
+    const label =
+      writes.length > 0
+        ? this.labeller.label(Buffer.concat(writes), this.all.start.isNative)
+        : undefined;
     const part: Part = [ending, ...writes.map((data) => data.toString('base64'))];
     this.unsentEnding = '';
     this.unacknowledged.push({ part, label });

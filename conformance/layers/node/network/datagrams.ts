@@ -48,7 +48,7 @@ const boundHandles = perStart(() => new Set<DatagramHandle>());
 
 export const awaitsDatagrams = (): boolean => boundHandles().size > 0;
 
-class DatagramHandle extends Handle {
+export class DatagramHandle extends Handle {
   /** Node sets it. */
   declare onmessage: (size: number, handle: this, data: Buffer, from: object) => void;
   binding: Binding;
@@ -59,7 +59,7 @@ class DatagramHandle extends Handle {
   private readonly inOwnContext = AsyncLocalStorage.snapshot();
 
   constructor(
-    { reuseAddr, reusePort, ipv6Only }: PrivateState,
+    { reuseAddr, reusePort, ipv6Only }: Partial<PrivateState>,
     readonly lookup: Lookup = (host, callback) => dns.lookup(host ?? 'localhost', callback),
   ) {
     super();
@@ -130,7 +130,14 @@ class DatagramHandle extends Handle {
       : [findNode(to) ?? []].flat();
     for (const peer of start.hasEnded ? [] : peers)
       if (peer === start.host.id && clientWork.getStore() && !isGroup(to[0])) receiveDatagram(wire);
-      else start.send(peer, new Labeller().label(data), wire, wire.udp.length, cause.getStore());
+      else
+        start.send(
+          peer,
+          new Labeller().label(data, start.isNative),
+          wire,
+          wire.udp.length,
+          cause.getStore(),
+        );
     return data.length + 1;
   }
 

@@ -1,6 +1,7 @@
 /** How a message appears in a report, and its kind, by which the search tells phases apart. */
 
 import { truncateText } from '../../../../src/base/truncate-text.js';
+import { findString, showStruct } from './structs.js';
 
 export interface Label {
   readonly type: string;
@@ -75,7 +76,8 @@ export class Labeller {
     };
   }
 
-  label(data: Buffer): Label {
+  /** Only a native program sends its memory as it is. Saved schedules fix the labels of the others. */
+  label(data: Buffer, isMemory = false): Label {
     if (this.http2Paths !== undefined) return this.labelHttp2(data, this.http2Paths);
     const front = data.subarray(0, MAX_READ_BYTES);
     const whole = (this.isWebSocket ? readWebSocketFrame(front) : front).toString('latin1');
@@ -84,16 +86,16 @@ export class Labeller {
     const bodyAt = firstLine === undefined ? 0 : whole.indexOf('\r\n\r\n');
     if (firstLine !== undefined)
       this.isWebSocket ||= /^upgrade: websocket/im.test(whole.slice(0, bodyAt));
-    const body = whole
-      .slice(bodyAt)
-      .replaceAll(/[^!-~]+/g, ' ')
-      .trim();
+    const string = isMemory ? findString(whole) : undefined;
+    const body = (string ?? whole.slice(bodyAt)).replaceAll(/[^!-~]+/g, ' ').trim();
     const route = target?.split('?')[0]!.match(WORDS)?.slice(0, 2).join('/');
     const type =
       status === undefined
         ? (NAMED_KIND.exec(body)?.[1] ?? route ?? body.match(WORDS)?.[0] ?? 'data')
         : `${this.requestKind}-reply`;
-    const text = `${firstLine ?? ''} ${body}`.trim();
+    const struct =
+      isMemory && type === 'data' && string === undefined ? showStruct(front) : undefined;
+    const text = struct ?? `${firstLine ?? ''} ${body}`.trim();
     return {
       type: truncateText(type, MAX_KIND_LENGTH),
       text: text === '' ? `${data.length} bytes` : truncateText(text, MAX_TEXT_LENGTH),

@@ -1,7 +1,7 @@
 /** Message channels stay within one start, and deliver in the step that posts. */
 
 import workerThreads from 'node:worker_threads';
-import { current, perStart } from '../start.js';
+import { current, findRunning, perStart } from '../start.js';
 
 const { BroadcastChannel: RealBroadcastChannel, MessageChannel: RealMessageChannel } =
   workerThreads;
@@ -38,7 +38,7 @@ class MessageChannel extends RealMessageChannel {
 function holdStepAfter(prototype: object, name: string): void {
   const original = Reflect.get(prototype, name) as (...args: unknown[]) => unknown;
   Reflect.set(prototype, name, function (this: object, ...args: unknown[]): unknown {
-    current().soon(() => undefined);
+    findRunning()?.soon(() => undefined);
     return original.apply(this, args);
   });
 }

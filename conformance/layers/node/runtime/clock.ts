@@ -44,6 +44,10 @@ function readTimeOrigin(): number {
   return EPOCH_MS + readOrigin() + skewMs;
 }
 
+/** Returns how far the wall clock is ahead of the monotonic one. */
+export const readWallOffsetMs = (): number =>
+  Math.round(readTimeOrigin() - readOrigin() - UPTIME_MS);
+
 /** Reads the wall clock without moving it. */
 export function peekTime(): number {
   const { firstMs, readingCount } = clock();

@@ -22,7 +22,7 @@ import { notify, terminal } from './console.js';
 /** Thrown to end the code that has called `process.exit`. */
 const EXIT = new Error('The process has exited.');
 
-const FATAL_SIGNALS = /^SIG(ABRT|BUS|FPE|ILL|SEGV|SYS|TRAP)$/;
+export const FATAL_SIGNALS = /^SIG(ABRT|BUS|FPE|ILL|SEGV|SYS|TRAP)$/;
 const PARENT_PID = 999;
 const FIRST_PID = 1000;
 const NANOS_PER_SECOND = 1_000_000_000n;
