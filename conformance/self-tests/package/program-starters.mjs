@@ -70,6 +70,23 @@ const LANGUAGES = [
 +      const value = ownValue;
 `,
   })),
+  ...Object.entries({ c: 'c', 'c++': 'cpp', rust: 'rs' }).map(([name, extension]) => ({
+    name,
+    requires: `[ "$(uname -sm)" = 'Linux x86_64' ] && ${name === 'rust' ? 'rustc' : 'c++'} --version`,
+    setup: 'true',
+    guideCommand: /^(npx paxcheck drive .*)adapter\.mjs$/m,
+    adapter: 'paxos-program/adapter.mjs',
+    sample: `paxos-program/sample-node.${extension}`,
+    schedulesParent: '.',
+    bug:
+      name === 'rust'
+        ? `-        if let Some(value) = adopted.or(self.own_value.clone()) {
++        if let Some(value) = self.own_value.clone().or(adopted) {
+`
+        : `-  strcpy(proposal.value, latest.ballot > 0 ? latest.value : own_value);
++  strcpy(proposal.value, own_value[0] == 0 ? latest.value : own_value);
+`,
+  })),
 ];
 
 /** Root may write anywhere, unless it gives up that capability. */
@@ -134,8 +151,10 @@ for (const language of LANGUAGES.filter(({ name }) => names.length === 0 || name
       shell.run(`npx paxcheck init --template program --language ${name} --ci none --json`),
     );
     const command = guideCommand.exec(GUIDE)?.[1] + adapter;
-    assert.equal(next[0], command, 'init must suggest the command of the guide.');
+    const builds = next.filter((line) => line.includes(' -o '));
+    assert.equal(next[builds.length], command, 'init must suggest the command of the guide.');
+    for (const build of builds) shell.run(build);
     assert.match(runWithReadOnlyModules(shell, `${command} --strict --random-runs 20`), PASS);
-    if (values.full) checkGeneratedTest(shell, next.at(-1), language);
+    if (values.full) checkGeneratedTest(shell, [...builds, next.at(-1)].join(' && '), language);
   });
 }

@@ -55,7 +55,7 @@ describe.each([
       [['Makefile', ...fiveFiles('.c'), 'scripts/plot.py'], /^There is no .* for c\./],
       [['Makefile', 'paxos.c', 'test.py'], /several languages: python, c\./],
       [['requirements.txt', ...fiveFiles('.c')], /several languages: python, c\./],
-      [[...fiveFiles('.cpp'), 'plot.py'], /is written in c\+\+, which init does not support/],
+      [[...fiveFiles('.cpp'), 'plot.py'], /^There is no .* for c\+\+\./],
       [['rebar.config', 'src/paxos.erl'], /is written in erlang, which init does not support/],
       [['src/go.mod', 'src/paxos/paxos.go'], /go code in .* is built in a subfolder/],
       [[...fiveFiles('.java'), 'run.py'], /java code in .* has no pom\.xml/],
@@ -72,7 +72,7 @@ describe.each([
 
 it.each(['CMakeLists.txt', 'paxos.cpp'])('points a project with %s to drive', async (file) => {
   const dir = projectWith([file]);
-  const error = { hint: expect.stringMatching(/paxcheck drive.*--language c --template acceptor/) };
+  const error = { hint: expect.stringMatching(/--language c\S* --template program.*acceptor/) };
   await expect(initVectors({ dir })).rejects.toMatchObject(error);
   await expect(initProject({ dir, what: 'logs' })).rejects.toMatchObject(error);
   await expect(initProject({ dir, what: 'cluster' })).rejects.toMatchObject(error);

@@ -22,16 +22,12 @@ const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
 
 const JVM_LANGUAGES = ['clojure', 'groovy', 'kotlin', 'scala'];
 
-/** Says what to do in a language that lacks this template. C++ can start from the C example. */
+/** Says what to do in a language that lacks this template. */
 export function adviceWithoutTemplate(language: string, kind: TemplateKind): string {
   if (kind === 'cluster' && JVM_LANGUAGES.includes(language))
     return 'The Java host serves any JVM language: run "paxcheck init --language java --template cluster".';
-  if (kind === 'program' || !['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
-  const example =
-    '"paxcheck drive" tests C and C++ through a small adapter. For an example in C, run "paxcheck init --language c --template acceptor".';
-  return kind === 'cluster'
-    ? `${example} For a cluster's commands, see paxcheck's spec/driver-protocol.md.`
-    : example;
+  if (!['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
+  return `To test your program as it is, run "paxcheck init --language ${language} --template program". For one role alone, pass --template acceptor.`;
 }
 
 /**
@@ -64,8 +60,9 @@ export async function chooseLanguage(
       `The project in ${resolve(folder)} is written in ${language}, which init does not support.`,
       `${adviceWithoutTemplate(language, kind)} Or pass one of these to --language: ${supportedLanguages}.`,
     );
-  // paxcheck builds a program itself.
-  if (kind !== 'program' || language !== 'java') requireBuildFolder(folder, language);
+  // These samples of a program need no build file.
+  if (kind !== 'program' || !['java', 'rust'].includes(language))
+    requireBuildFolder(folder, language);
   if (canPrompt && language === 'javascript' && !languagesOfSources(folder).includes(language))
     print(
       `Using javascript because the folder has a package.json. To choose another language, pass --language (${supportedLanguages}).\n`,

@@ -73,7 +73,7 @@ const addMissingVitest = (folder: string, { install = [] }: Starter): string[] =
     : [];
 
 function jobCommands({ folder, starter, install }: CiJob, checkOptions: string): string[] {
-  const { allTests, run } = starter;
+  const { allTests, build, run } = starter;
   const { exec } = packageManagerOf(folder);
   const paxcheck = exec === 'npx' ? 'npx --no paxcheck' : `${exec} paxcheck`;
   const node = exec === 'yarn run' ? 'yarn node' : 'node';
@@ -81,6 +81,7 @@ function jobCommands({ folder, starter, install }: CiJob, checkOptions: string):
     ...addMissingVitest(folder, starter),
     install,
     ...(exec === 'npx' ? [] : [`export PAXCHECK='${paxcheck}'`]),
+    ...(build === undefined ? [] : [build]),
     ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
   ]
     .flatMap((line) => withCiLoader(line, node))

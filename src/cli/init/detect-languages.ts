@@ -13,11 +13,11 @@ const SOURCE_EXTENSIONS: Readonly<Record<string, readonly string[]>> = {
   typescript: ['.ts', '.mts', '.tsx'],
   javascript: ['.js', '.mjs', '.cjs'],
   c: ['.c'],
+  'c++': ['.cc', '.cpp', '.cxx', '.hpp'],
   // `init` has no templates for the rest. They are listed so that a project's helper scripts are
   // not mistaken for its implementation.
   ada: ['.adb'],
   'c#': ['.cs'],
-  'c++': ['.cc', '.cpp', '.cxx', '.hpp'],
   clojure: ['.clj', '.cljc'],
   crystal: ['.cr'],
   dafny: ['.dfy'],

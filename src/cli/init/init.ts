@@ -39,7 +39,7 @@ const CHOICE_ADVICE = "To compare the kinds of test, read paxcheck's docs/guides
 const HELP: HelpPage = {
   examples: [
     ["Replay the model's JSON traces in your unit tests", 'paxcheck init --vectors'],
-    ['Test a Python, Go, Java or Node program as it is', 'paxcheck init --template program'],
+    ['Test a program as it is, with its own sockets', 'paxcheck init --template program'],
     ['Check the promises and votes that your tests log', 'paxcheck init'],
     ['Test a node whose network and timers you can replace', 'paxcheck init --template cluster'],
     ['Test an acceptor class', 'paxcheck init --template acceptor'],
@@ -57,11 +57,11 @@ const HELP: HelpPage = {
     'With --module, the vectors come from your node model, which is checked first. There is no ' +
       'example implementation, so the test fails until you fill in the adapter.',
     'The "logs" template is a trace logger and a sample test. The "acceptor" template is a sample ' +
-      'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
+      'acceptor with an adapter for "paxcheck drive". C and C++ have only the "acceptor" and "program" templates.',
     'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
     'The "program" template is an adapter, a sample and a test for "paxcheck drive --program", ' +
-      'which runs a Python, Go, Java or Node program unedited in that simulator. It needs Linux or macOS.',
+      'which runs a Python, Go, Java, Node, C, C++ or Rust program unedited in that simulator. It needs Linux or macOS.',
     'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
       'it, delete that file and run init again.',
     '--ci github adds a file to .github/workflows, and --ci gitlab prints a job. With the "logs" ' +
@@ -232,7 +232,7 @@ function selectStarter(language: string, kind: StarterKind, folder: string): Sta
 
 /** Returns the commands that run the sample, from the project's folder. */
 function listRunCommands(
-  { firstCommand, install = [], run }: Starter,
+  { build, firstCommand, install = [], run }: Starter,
   kind: StarterKind,
   folder: string,
   platform: string,
@@ -244,7 +244,7 @@ function listRunCommands(
       .map((line) => withLocalLoader(line.replace(/^paxcheck(?= )/, () => command)))
       .map((line) => protectSeparators(line, platform));
   return [
-    ...toLocal(firstCommand === undefined ? [] : [firstCommand]),
+    ...toLocal([build, firstCommand].filter((line) => line !== undefined)),
     ...install.map((line) => localCommand(line, platform)),
     ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command, platform)] : []),
     ...toLocal(run),

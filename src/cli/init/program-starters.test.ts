@@ -92,14 +92,22 @@ it('asks for no newer go.mod to test a program', async () => {
   expect(setup.slice(1)).toEqual(['The test needs Go 1.26 or later.']);
 });
 
-it.each([
-  [{ language: 'python', platform: 'win32' }, 'needs Linux or macOS'],
-  [{ language: 'c', platform: 'linux' }, 'It exists for python, go, java, typescript, javascript'],
-])('refuses the test of a program for %j', async (options, message) => {
+it('refuses the test of a program on Windows', async () => {
   await expect(
-    initProject({ ...options, dir: createProject({}), what: 'program' }),
+    initProject({ language: 'python', platform: 'win32', dir: createProject({}), what: 'program' }),
   ).rejects.toMatchObject({
-    message: expect.stringContaining(message),
+    message: expect.stringContaining('needs Linux or macOS'),
     hint: expect.stringContaining('--template cluster'),
   });
+});
+
+it.each([
+  ['c', 'cc -g'],
+  ['c++', 'c++ -g'],
+  ['rust', 'rustc --edition 2021 -g'],
+])('builds the sample in %s first, also in CI', async (language, compiler) => {
+  const dir = createProject({});
+  const { next, gitlab } = await initProject({ language, dir, what: 'program', ci: 'gitlab' });
+  for (const script of [next.join('\n'), gitlab!])
+    expect(script.slice(0, script.indexOf('node --test'))).toContain(compiler);
 });

@@ -54,3 +54,30 @@ function nodeProgram(adapter: string): Starter {
 export const javascriptProgram = (): Starter => nodeProgram('adapter.mjs');
 
 export const typescriptProgram = (): Starter => nodeProgram('adapter.mts');
+
+/** C and C++ share their sample, which is valid in both. */
+function nativeProgram(sample: string, target: string, compiler: string): Starter {
+  const { firstCommand, run } = javascriptProgram();
+  const copy = (language: string, from: string, to = from): readonly [string, string] => [
+    `starters/program/${language}/paxos-program/${from}`,
+    `paxos-program/${to}`,
+  ];
+  return {
+    files: [
+      copy('native', 'adapter.mjs'),
+      copy('javascript', 'program-test.mjs'),
+      copy('native', sample, target),
+    ],
+    setup: ['Native programs run only on Linux and x86-64.'],
+    build: `${compiler} -g -o paxos-program/sample-node paxos-program/${target}`,
+    ...(firstCommand && { firstCommand }),
+    run,
+  };
+}
+
+export const cProgram = (): Starter => nativeProgram('sample-node.c', 'sample-node.c', 'cc');
+
+export const cppProgram = (): Starter => nativeProgram('sample-node.c', 'sample-node.cpp', 'c++');
+
+export const rustProgram = (): Starter =>
+  nativeProgram('sample-node.rs', 'sample-node.rs', 'rustc --edition 2021');

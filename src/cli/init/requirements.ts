@@ -17,6 +17,7 @@ const OLDEST_RELEASES: Readonly<Record<string, { readonly name: string } & Oldes
   typescript: NODE,
   javascript: NODE,
   c: { name: 'a POSIX system (WSL on Windows) with', usual: 'C99' },
+  'c++': { name: 'a POSIX system (WSL on Windows) with', usual: 'C++11' },
 };
 
 export function oldestReleaseOf(language: string, kind: TemplateKind): string {

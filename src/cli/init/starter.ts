@@ -17,6 +17,8 @@ export interface Starter {
    * invocation.
    */
   readonly run: readonly string[];
+  /** Compiles the sample, before any other command. */
+  readonly build?: string;
   /** Shows the result without a test runner. It is suggested before `run`, and CI leaves it out. */
   readonly firstCommand?: string;
   /** Shell commands that add the dependencies that the project lacks. */
