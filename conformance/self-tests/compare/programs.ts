@@ -46,6 +46,9 @@ const FIND_MISSING = {
   python: () => missingPrograms({ python3: 'python3' }),
   go: findMissingGo,
   java: () => (canRunJava ? undefined : 'no JDK that is new enough'),
+  node: () => undefined,
+  c: () => missingPrograms({ cc: 'gcc' }),
+  rust: () => missingPrograms({ cargo: 'cargo' }),
 };
 
 interface Program {
@@ -103,7 +106,7 @@ const ON_LAYERS = [
     name,
     bug,
     place: (folder) => ['--program', placeProgram(name, folder)],
-    ...(name !== 'node_machine' && { findMissing: FIND_MISSING[languageOf(name)] }),
+    findMissing: FIND_MISSING[languageOf(name)],
   })),
 );
 

@@ -4,6 +4,7 @@ import { type CliResult, runPaxcheck } from '../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 import { canBuild } from './go/project.js';
 import { canRunJava } from './java/jdk.js';
+import { canRunNative, isInstalled } from './native/lone-native.js';
 import { canRunNode } from './node/lone-node.js';
 import { type MachineProgramName, type ProgramName, placeProgram } from './planted-bugs.js';
 import { canRunPrograms } from './python/layer.js';
@@ -15,6 +16,8 @@ const CAN_RUN: Readonly<Record<string, boolean>> = {
   go: canBuild,
   java: canRunJava,
   node: canRunNode,
+  c: canRunNative,
+  rust: canRunNative && isInstalled('cargo'),
 };
 
 export const canDrive = (name: AnyProgramName): boolean => CAN_RUN[name.split('_')[0]!]!;

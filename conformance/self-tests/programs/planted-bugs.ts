@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -32,6 +33,8 @@ export const MACHINE_PROGRAMS = [
   'go_machine',
   'java_machine',
   'node_machine',
+  'c_machine',
+  'rust_machine',
 ] as const;
 
 export type MachineProgramName = (typeof MACHINE_PROGRAMS)[number];
@@ -68,20 +71,34 @@ export const MACHINE_BUGS = Object.keys(MACHINE_REPORTS).filter((bug) => bug !==
 export const runsToFind = (bug: string): number[] =>
   ['no-sync', 'no-folder-sync', 'one-read'].includes(bug) ? [15, 50, 150] : [600];
 
-export function languageOf(
-  name: ProgramName | Exclude<MachineProgramName, 'node_machine'>,
-): 'python' | 'go' | 'java' {
-  if (name.startsWith('py_')) return 'python';
-  return name.startsWith('java_') ? 'java' : 'go';
+type Language = 'python' | 'go' | 'java' | 'node' | 'c' | 'rust';
+
+const PREFIXES: Readonly<Record<string, Language>> = { py: 'python', raft: 'go' };
+
+export function languageOf(name: ProgramName | MachineProgramName): Language {
+  const prefix = name.split('_')[0]!;
+  return PREFIXES[prefix] ?? (prefix as Language);
 }
 
-/** Returns the path of a program's adapter. A Go program is first copied into the empty folder. */
+const NATIVE_BUILDS: Partial<Record<Language, string>> = {
+  c: 'cc -std=gnu23 -g -o node node.c',
+  rust: 'cargo build --quiet --locked --target-dir target && cp target/debug/node .',
+};
+
+/** Returns the path of a program's adapter. A Go or native program is first copied into the empty folder. */
 export function placeProgram(name: ProgramName | MachineProgramName, folder: string): string {
   const own = (...path: string[]): string => join(import.meta.dirname, ...path);
   const sources = name.replace('_', '-');
   if (name === 'node_machine') return own('node/subjects', sources, 'adapter.mjs');
   if (languageOf(name) === 'python') return own('python/adapters', `${name}.py`);
   if (languageOf(name) === 'java') return own('java/subjects', sources, 'Adapter.java');
+  const build = NATIVE_BUILDS[languageOf(name)];
+  if (build !== undefined) {
+    cpSync(own('native/subjects', sources), folder, { recursive: true });
+    cpSync(own('native/subjects/adapter.mjs'), join(folder, 'adapter.mjs'));
+    execFileSync('sh', ['-c', build], { cwd: folder });
+    return join(folder, 'adapter.mjs');
+  }
   const adapter = join(folder, name === 'go_rpc' ? 'paxos' : '', 'adapter.go');
   cpSync(own('go/subjects', sources), folder, { recursive: true });
   cpSync(own('go/adapters', `${name}.go`), adapter);

@@ -70,7 +70,7 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('files in $name', 
       realCommand = real;
       const variables = [`PROBE_PORTS=${PORTS.join(' ')}`, `PROBE_FOLDER=${project}`];
       const command = ['env', 'PYTHONDONTWRITEBYTECODE=1', ...variables, ...simulated];
-      adapter = new Adapter(command, temporaryFolder());
+      adapter = new Adapter(command, temporaryFolder(), language.createDisksFolder?.());
       filesBefore = describeFiles(dirname(project));
       return () => adapter.stop();
     }, 600_000);

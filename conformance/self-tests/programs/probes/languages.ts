@@ -4,13 +4,19 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareProgram } from '../../../../src/cli/drive/program/program.js';
+import { createBuildFolder } from '../../../../src/drive/adapter/temp-folder.js';
 import { canRunJava, realJava } from '../java/jdk.js';
+import { canRunNative } from '../native/lone-native.js';
 
 interface Language {
   name: string;
+  /** The language of its probe, if that is another. */
+  speaks?: string;
   isInstalled: boolean;
   /** Operations that the language or its layer does not have. */
   lacks?: readonly string[];
+  /** Node's permissions allow writes only in paxcheck's own folders. */
+  createDisksFolder?: () => string;
   /** Assembles a project, and returns the commands of the probe and of its adapter. */
   build(folder: string): Promise<{ real: string[]; simulated: readonly string[] }>;
 }
@@ -30,6 +36,21 @@ const python: Language = {
       real: [executable, '-S', `${folder}/probe.py`],
       simulated: (await prepareProgram(`${folder}/adapter.py`)).command,
     };
+  },
+};
+
+/** The interpreter is a C program that we did not write, and its probe knows every scenario. */
+const native: Language = {
+  name: 'a native program',
+  speaks: 'Python',
+  isInstalled: python.isInstalled && canRunNative,
+  lacks: ['link', 'mkfifo', 'chmod', 'fchmod', 'backdate', 'lock', 'connect_udp'],
+  createDisksFolder: createBuildFolder,
+  async build(folder) {
+    const { real } = await python.build(folder);
+    copy(join(import.meta.dirname, 'native'), folder);
+    const { command } = await prepareProgram(`${folder}/adapter.mjs`);
+    return { real, simulated: ['env', `PROBE_PYTHON=${real[0]}`, ...command] };
   },
 };
 
@@ -56,7 +77,7 @@ const java: Language = {
   },
 };
 
-export const LANGUAGES: readonly Language[] = [python, go, java];
+export const LANGUAGES: readonly Language[] = [python, go, java, native];
 
 export const scenariosFor = (
   { lacks = [] }: Language,

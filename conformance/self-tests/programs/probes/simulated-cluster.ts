@@ -41,7 +41,8 @@ export class Adapter {
 
   constructor(
     private readonly command: string[],
-    readonly folder: string,
+    private readonly folder: string,
+    readonly disksFolder: string = folder,
   ) {}
 
   async ask(node: NodeName, command: object): Promise<Answer> {
@@ -82,7 +83,7 @@ export class SimulatedCluster implements Cluster {
     private readonly adapter: Adapter,
     private readonly faults: Faults,
   ) {
-    this.folder = mkdtempSync(join(adapter.folder, 'disks-'));
+    this.folder = mkdtempSync(join(adapter.disksFolder, 'disks-'));
   }
 
   async start(node: NodeName): Promise<void> {

@@ -53,7 +53,11 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
       realCommand = real;
       simulatedPorts = [await holdFreePort(), await holdFreePort()];
       const ports = simulatedPorts.map(({ port }) => port).join(' ');
-      adapter = new Adapter(['env', `PROBE_PORTS=${ports}`, ...simulated], folder);
+      adapter = new Adapter(
+        ['env', `PROBE_PORTS=${ports}`, ...simulated],
+        folder,
+        language.createDisksFolder?.(),
+      );
       return () => Promise.all([adapter.stop(), ...simulatedPorts.map((held) => held.release())]);
     }, 600_000);
 
@@ -65,23 +69,21 @@ describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name'
     const simulate = (steps: string[], faults: Faults = {}) =>
       play(new SimulatedCluster(adapter, faults), steps);
 
-    test.each(scenariosFor(language, { ...STREAMS, ...OF_LANGUAGE[language.name] }))(
-      '%s',
-      async (_, steps) => {
-        expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
-        expectNone(await simulate(steps), 'simulated');
-        const faults = { choose: (count: number) => count - 1, repeats: true };
-        expectNone(await simulate(steps, faults), 'reordered and repeated');
-      },
-    );
+    test.each(
+      scenariosFor(language, { ...STREAMS, ...OF_LANGUAGE[language.speaks ?? language.name] }),
+    )('%s', async (_, steps) => {
+      expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
+      expectNone(await simulate(steps), 'simulated');
+      const faults = { choose: (count: number) => count - 1, repeats: true };
+      expectNone(await simulate(steps, faults), 'reordered and repeated');
+    });
 
-    test.each(scenariosFor(language, { ...UDP, ...UDP_OF_LANGUAGE[language.name] }))(
-      '%s',
-      async (_, steps) => {
-        expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
-        expectNone(await simulate(steps), 'simulated');
-      },
-    );
+    test.each(
+      scenariosFor(language, { ...UDP, ...UDP_OF_LANGUAGE[language.speaks ?? language.name] }),
+    )('%s', async (_, steps) => {
+      expectNone(await playOnRealSockets(realCommand, folder, steps), 'real');
+      expectNone(await simulate(steps), 'simulated');
+    });
 
     // Loopback loses nothing, so this follows the manuals of `create_connection` and `DialTimeout`.
     test('a connect without an answer ends at its timeout', async () => {
