@@ -1,5 +1,6 @@
 /** The messages that are in flight in an AdaptedRun, and what TCP makes of them. */
 
+import { entryOf } from '../../../base/entries.js';
 import type { Envelope } from '../../../schedule/schedule.js';
 import { segmentOf } from '../../../schedule/segment.js';
 import { type SentMessage, linkOf } from './step.js';
@@ -19,7 +20,7 @@ export class Links {
 
   /** Returns the messages on the envelope's link, oldest first. */
   on(envelope: Envelope): SentMessage[] {
-    return this.messages.getOrInsertComputed(linkOf(envelope), () => []);
+    return entryOf(this.messages, linkOf(envelope), () => []);
   }
 
   add(message: SentMessage, answered: SentMessage | undefined): void {
@@ -27,7 +28,7 @@ export class Links {
     const segment = segmentOf(message);
     if (segment === undefined) return;
     // What a calm start has delivered may be sent again.
-    const stream = this.streams.getOrInsertComputed(segment.stream, () => ({
+    const stream = entryOf(this.streams, segment.stream, () => ({
       lastWrite: segment.isResent ? segment.lastWrite : -1,
       held: new Map(),
     }));

@@ -1,5 +1,6 @@
 /** Finds the message in flight that stands for a planned or saved one. */
 
+import { entryOf } from '../../../base/entries.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { Envelope } from '../../../schedule/schedule.js';
 import { isExtensionOf, kindOf } from './message-format.js';
@@ -49,7 +50,7 @@ export class Matcher {
   ) {
     for (const step of steps)
       if ('message' in step.action && step.origin !== undefined)
-        this.usesByOrigin.getOrInsert(step.origin, []).push(step as Use);
+        entryOf(this.usesByOrigin, step.origin, () => []).push(step as Use);
   }
 
   listUses(origin: number): readonly Use[] {

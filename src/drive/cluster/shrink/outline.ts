@@ -4,6 +4,7 @@
  * also loses the idle time around it.
  */
 
+import { entryOf } from '../../../base/entries.js';
 import { isSameJson } from '../../../base/objects.js';
 import { EMPTY_REPLY, type ObservedStep, findIdleSteps } from '../../../schedule/idle-steps.js';
 import { listFaults } from '../../../schedule/machine-faults.js';
@@ -140,11 +141,11 @@ class Outliner {
   }
 
   private timersAt(node: string | null): Map<string, Ticks> {
-    return this.ticksByNode.getOrInsertComputed(node, () => new Map());
+    return entryOf(this.ticksByNode, node, () => new Map());
   }
 
   private ticksOfTimer({ node, timer }: Fire): Ticks {
-    return this.timersAt(node).getOrInsertComputed(timerNameOf(timer), () => ({
+    return entryOf(this.timersAt(node), timerNameOf(timer), () => ({
       silent: [],
       span: 0,
       routine: new Set(),
@@ -221,7 +222,7 @@ class Outliner {
 }
 
 const routesIn = <Key>(routes: Map<Key, Set<string>>, key: Key): Set<string> =>
-  routes.getOrInsertComputed(key, () => new Set());
+  entryOf(routes, key, () => new Set());
 
 /** Lists the outlines of a run, from the shortest to the one that repeats it most closely. */
 export function listOutlines(steps: readonly PerformedStep[]): Step[][] {
