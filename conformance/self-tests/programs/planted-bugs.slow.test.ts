@@ -27,10 +27,6 @@ const REPORTS: Readonly<Record<string, RegExp>> = {
   ),
 };
 
-/** Their adapter cannot tell when a request has ended, so a search finds this bug without an overlap. */
-const isOpen = (name: string, bug: string): boolean =>
-  bug === 'shared-slot' && ['c_machine', 'rust_machine'].includes(name);
-
 const PROGRAMS = [
   // The group `libraries` of .ci/run downloads the modules of raft_store, and tests it.
   ...PROGRAM_NAMES.filter((name) => name !== 'raft_store').map((name) => ({
@@ -40,13 +36,8 @@ const PROGRAMS = [
       REPORTS[`${name} ${bug}`] ?? (name.endsWith('_store') ? WRONG_ANSWER : DISAGREEMENT),
     ]),
   })),
-  ...MACHINE_PROGRAMS.map((name) => ({
-    name,
-    bugs: Object.entries(MACHINE_REPORTS).filter(([bug]) => !isOpen(name, bug)),
-  })),
+  ...MACHINE_PROGRAMS.map((name) => ({ name, bugs: Object.entries(MACHINE_REPORTS) })),
 ];
-
-test.todo('c_machine and rust_machine name the overlap that shared-slot needs');
 
 /** A replay tries no milder fault, so it cannot tell a refused connection from a lost message. */
 const { 'failed-send': _, ...REPLAY_FIXES }: Readonly<Record<string, string>> = MACHINE_FIXES;

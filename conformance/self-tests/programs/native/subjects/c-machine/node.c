@@ -298,6 +298,7 @@ static void *replicate(void *value) {
   for (int node = 0; node < count; node++)
     if (node != me) spawn(announce, (void *)(intptr_t)node);
   unlock_unless("shared-slot", &turn_lock);
+  printf("ended %s\n", (char *)value);
   free(value);
   return nullptr;
 }

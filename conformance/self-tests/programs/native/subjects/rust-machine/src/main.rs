@@ -258,6 +258,7 @@ async fn replicate(value: String) {
     for node in (0..argument(2)).filter(|&node| node != argument(1)) {
         tokio::spawn(announce(node));
     }
+    println!("ended {value}");
 }
 
 #[tokio::main]
