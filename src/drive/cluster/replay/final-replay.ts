@@ -5,6 +5,7 @@
 
 import { isSameJson } from '../../../base/objects.js';
 import {
+  type Envelope,
   type LivenessCheck,
   type RecordedStep,
   actingNode,
@@ -119,10 +120,15 @@ function withLines(
   finding: ClusterFinding,
   effects: readonly ProgramEffects[],
   checkSteps: readonly CheckStep[],
+  earlier?: readonly Envelope[],
 ): ClusterFinding {
   const { start = [], steps = [], lastActions } = finding;
   const stepCount = start.length + steps.length;
-  const noted = withProgramLines([...start, ...steps, ...checkSteps], [...effects, ...checkSteps]);
+  const noted = withProgramLines(
+    [...start, ...steps, ...checkSteps],
+    [...effects, ...checkSteps],
+    earlier,
+  );
   const notedCheck = noted.slice(stepCount);
   return {
     ...finding,
@@ -147,6 +153,9 @@ class FinalReplay {
   private readonly effects: ProgramEffects[] = [];
   /** Those of the latest answer. */
   private latestEffects: ProgramEffects = {};
+  /** What the nodes have sent before the schedule's first action. */
+  private readonly sent: Envelope[] = [];
+  private hasBegun = false;
   private recordedChars = 0;
   private isInCheck = false;
   private readonly checkSteps: CheckStep[] = [];
@@ -169,6 +178,7 @@ class FinalReplay {
         endsAtUncaught: signatureOfUncaught(finding.output[0]),
       }),
     });
+    this.hasBegun = true;
     // What a calm start prints matters only if the cluster then does nothing.
     if (finding.calmMs && actions[0]?.do !== 'quiet') await this.printed.take();
     const deadlineMs = performance.now() + MAX_REPLAY_MS;
@@ -218,7 +228,9 @@ class FinalReplay {
       steps: recorded.slice(nodes),
       ...(notRecorded !== undefined && { notRecorded }),
     };
-    return this.isProgram ? withLines(replayed, this.effects, this.checkSteps) : replayed;
+    return this.isProgram
+      ? withLines(replayed, this.effects, this.checkSteps, this.sent)
+      : replayed;
   }
 
   /** Goes on with the liveness check, to see the lines of whatever the nodes keep doing. */
@@ -238,13 +250,14 @@ class FinalReplay {
       pipelineInit: () => undefined,
       init: async (body) => {
         const answer = this.takeEffects(
+          body.node,
           await this.hosts.init({ ...body, ...(this.isProgram && { explain: true }) }),
         );
         if (this.observations.length < nodes) await this.observe(body.node);
         return answer;
       },
       callNode: async (node, body) => {
-        const answer = this.takeEffects(await this.hosts.callNode(node, body));
+        const answer = this.takeEffects(node, await this.hosts.callNode(node, body));
         const { out = [], lines = [] } = this.latestEffects;
         if (this.isInCheck)
           this.checkSteps.push({ node, out, lines, ...('timer' in body && { timer: body.timer }) });
@@ -258,10 +271,11 @@ class FinalReplay {
     return this.hosts.caps.sockets === true;
   }
 
-  private takeEffects(answer: NodeAnswer): NodeAnswer {
+  private takeEffects(from: string, answer: NodeAnswer): NodeAnswer {
     if (!('out' in answer || 'ok' in answer)) return answer;
     const { lines = [], ...rest } = answer as NodeAnswer & ProgramEffects;
     this.latestEffects = { lines, out: [...(rest.out ?? [])], files: [...(rest.files ?? [])] };
+    if (!this.hasBegun) for (const each of rest.out ?? []) this.sent.push({ from, ...each });
     return rest;
   }
 

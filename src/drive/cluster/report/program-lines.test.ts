@@ -51,6 +51,22 @@ describe("a message's line", () => {
   });
 });
 
+test('a call is decoded although a calm start has opened its connection', () => {
+  const segment = (first: number, data: Buffer) => {
+    const segments = [['', data.toString('base64')]];
+    return {
+      to: 'n2',
+      message: { wire: { tcp: 'data', connection: '0.1', dials: true, first, segments } },
+    };
+  };
+  const preface = segment(0, Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'));
+  // A frame with the headers `:method: GET` and `:path: /index.html`, from the table of RFC 7541.
+  const call = segment(1, Buffer.from([0, 0, 2, 1, 4, 0, 0, 0, 1, 0x82, 0x85]));
+  const earlier = [preface, call].map((sent) => ({ from: 'n1', ...sent }));
+  const [step] = withProgramLines([{ node: 'n1', out: [call] }], [], earlier);
+  expect(step!.out![0]!.text).toBe('GET /index.html');
+});
+
 test('files and printed lines get their lines, and survive in a saved schedule', () => {
   const write = { do: 'write', path: 'data/new', at: 'a:1', out: 0, events: 0 } as const;
   const steps = withProgramLines(

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { stringifyExactJson } from '../../../base/exact-json.js';
 import { isObject } from '../../../base/objects.js';
-import type { RecordedStep } from '../../../schedule/schedule.js';
+import type { Envelope, RecordedStep } from '../../../schedule/schedule.js';
 import type { FileOperation, NodeOutAnswer, SentMessage } from '../../../trace/wire/wire.js';
 import { readableTextsOf } from '../readable/readable.js';
 
@@ -36,10 +36,14 @@ const keyOf = ({ to, message }: SentMessage): string => stringifyExactJson([to, 
 const withLine = (text: string, line: string | undefined): string =>
   line ? `${text} (${line})` : text;
 
-/** `effects` belong to the first steps. */
+/**
+ * `effects` belong to the first steps. `earlier` has the messages of a calm start, on which the
+ * decoding of a connection's later ones depends.
+ */
 export function withProgramLines(
   steps: readonly RecordedStep[],
   effects: readonly ProgramEffects[],
+  earlier: readonly Envelope[] = [],
 ): RecordedStep[] {
   const sends = effects.flatMap(listSends);
   const lines = chooseLines(sends, 0, true);
@@ -47,9 +51,15 @@ export function withProgramLines(
   const timers = effects.flatMap(listTimers);
   const timerLines = chooseLines(timers, 0, true);
   const timersByStep = Map.groupBy(timers, ({ step }) => step);
-  const texts = readableTextsOf(
-    steps.flatMap(({ node = '', out = [] }) => out.map((sent) => ({ from: node, ...sent }))),
-  ).values();
+  const shown = steps.flatMap(({ node = '', out = [] }) =>
+    out.map((sent) => ({ from: node, ...sent })),
+  );
+  // What a calm start has left in flight is among the first steps' messages.
+  const shownKeys = new Set(shown.map((sent) => sent.from + keyOf(sent)));
+  const hidden = earlier.filter((sent) => !shownKeys.has(sent.from + keyOf(sent)));
+  const texts = readableTextsOf([...hidden, ...shown])
+    .values()
+    .drop(hidden.length);
   return steps.map((step, index) => {
     const { lines: ownLines = [], files: operations = [] } = effects[index] ?? {};
     const out = step.out?.map((sent) => {
