@@ -84,8 +84,7 @@ export class Forecast {
   adviseOnTimeLimit(): string {
     return (
       `The whole test takes about ${describeDuration(this.totalSeconds)}, so omit --max-seconds ` +
-      'or raise it well above that. ' +
-      this.adviseShorterTest()
+      `or raise it well above that.${this.adviseShorterTest()}`
     );
   }
 
@@ -99,12 +98,13 @@ export class Forecast {
       if (this.runCount < FEW_RUNS || Math.max(ratio, 1 / ratio) < CORRECTION_FACTOR) return;
     }
     this.announced = { atSeconds: elapsedSeconds, totalSeconds };
-    const advice = totalSeconds > LONG_TEST_SECONDS ? ` ${this.adviseShorterTest()}` : '';
+    const advice = totalSeconds > LONG_TEST_SECONDS ? this.adviseShorterTest() : '';
     this.options.notify?.(
       `At the speed so far, the whole test takes about ${describeDuration(totalSeconds)}.${advice}`,
     );
   }
 
+  /** Returns a sentence after a space, unless no fewer runs would do. */
   private adviseShorterTest(): string {
     const { program, shard } = this.options;
     const { preparationSeconds = this.elapsedSeconds } = this;
@@ -114,9 +114,10 @@ export class Forecast {
     const fittingRuns = (SHORT_TEST_SECONDS - preparationSeconds) / secondsPerRun;
     const runs = Math.min(allRuns, roundDown(Math.max(FEW_RUNS, fittingRuns)));
     // A program's schedules follow its runs by default.
+    if (program !== undefined && runs === allRuns) return '';
     const schedules = program === undefined ? ` --max-schedules ${schedulesFor(runs)}` : '';
     return (
-      `With --random-runs ${runs}${schedules}, it takes about ` +
+      ` With --random-runs ${runs}${schedules}, it takes about ` +
       describeDuration(preparationSeconds + runs * secondsPerRun) +
       (runs < allRuns ? ', but finds fewer bugs.' : '.')
     );

@@ -176,7 +176,8 @@ describe('safety comes first', () => {
     const progress = (text: string) => void (isLate ||= text.startsWith('29 of'));
     const report = await drive({}, { progress, isLate: (share = 1) => isLate && share < 1 });
     expect(report).toMatchObject({ verdict: 'inconclusive', reached: { simulatedRuns: 29 } });
-    expect(report.next.join()).toMatch(/omit --max-seconds.*With --random-runs \d+, it takes/);
+    // All its runs fit into two minutes, so fewer are no remedy.
+    expect(report.next.join()).toMatch(/omit --max-seconds or raise it well above that\.(?! With)/);
   });
 
   test('an adapter that shows no decision is told so after 20 runs', async () => {
