@@ -32,6 +32,7 @@ import { type LayerHost, Machine, Start, Step, findRunning } from './start.js';
 import { startWatchdog } from './watchdog.js';
 
 const MAX_FRAMES = 30;
+const MAX_SLEEPS = 5;
 
 const [adapter = '', project = '', scratch = ''] = real.process.argv.slice(2);
 
@@ -81,7 +82,10 @@ async function replaceLibrary(): Promise<void> {
  * Returns the language of the executable that `start` would run first, if any. The call of `run` never
  * ends, and whatever else goes wrong will do so again at the first real start.
  */
-async function findLanguage(runner: Runner): Promise<string | undefined> {
+async function findLanguage(
+  runner: Runner,
+  timeouts: readonly (() => unknown)[],
+): Promise<string | undefined> {
   const { start, node, program } = runner;
   const { step } = start;
   let path = '';
@@ -89,6 +93,11 @@ async function findLanguage(runner: Runner): Promise<string | undefined> {
   start.step = new Step();
   Promise.try(() => program?.start(node)).catch(() => undefined);
   await runner.settle();
+  // The adapter may sleep first, as to start the nodes one after another.
+  for (let count = 0; path === '' && count < Math.min(timeouts.length, MAX_SLEEPS); count++) {
+    timeouts[count]!();
+    await runner.settle();
+  }
   start.step = step;
   if (!isElf(path)) return undefined;
   try {
@@ -100,13 +109,15 @@ async function findLanguage(runner: Runner): Promise<string | undefined> {
   }
 }
 
-/** Loads the adapter in a node of its own, whose messages and timers lead nowhere. */
+/** Loads the adapter in a node of its own, whose messages lead nowhere. */
 async function readDeclarations(): Promise<Partial<Program>> {
   const dir = real.fs.mkdtempSync(join(scratch, 'node-'));
   const ignore = (): void => undefined;
+  const timeouts: (() => unknown)[] = [];
   const host: LayerHost = {
     ...{ id: 'n1', nodes: ['n1'], dir, now: () => 0, random: () => 0, report: { event: ignore } },
-    ...{ send: ignore, setTimer: ignore, cancelTimer: ignore },
+    ...{ send: ignore, cancelTimer: ignore },
+    setTimer: (_name, _ms, onTimeout) => void timeouts.push(onTimeout!),
     choose: (_, choices) => choices[0]!,
   };
   const [runner, step] = [new Runner(new Start(host, new Machine(dir))), new Step()];
@@ -117,7 +128,7 @@ async function readDeclarations(): Promise<Partial<Program>> {
     onUncaught(error);
   });
   await runner.settle();
-  const language = step.error === undefined ? await findLanguage(runner) : undefined;
+  const language = step.error === undefined ? await findLanguage(runner, timeouts) : undefined;
   runner.leave();
   runner.crash();
   if (step.error !== undefined) return refuse(step.error);

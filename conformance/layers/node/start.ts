@@ -137,22 +137,17 @@ export function current(): Start {
   return running;
 }
 
-function partOf<Part>(parts: Map<unknown, unknown>, key: unknown, create: () => Part): Part {
-  if (!parts.has(key)) parts.set(key, create());
-  return parts.get(key) as Part;
-}
-
 /** Returns a function that gives the running start's own part, which it creates at first use. */
 export const perStart =
   <Part>(create: (start: Start) => Part): (() => Part) =>
   () =>
-    partOf(current().parts, create, () => create(current()));
+    current().parts.getOrInsertComputed(create, () => create(current())) as Part;
 
 /** Like `perStart`, for a part that survives a crash. */
 export const perMachine =
   <Part>(create: (machine: Machine) => Part): (() => Part) =>
   () =>
-    partOf(current().machine.parts, create, () => create(current().machine));
+    current().machine.parts.getOrInsertComputed(create, () => create(current().machine)) as Part;
 
 /** What the layer loads on first use must not read a node's clock or draw its random numbers. */
 export function outside<Result>(work: () => Result): Result {

@@ -1,7 +1,7 @@
 // A program is blamed for its own failures, with their lines, and never for a limit of the layer.
 
 import { describe, expect, test } from 'vitest';
-import { type Build, LoneNative, canRunNative, inC, isInstalled } from './lone-native.js';
+import { type Build, LoneNative, RUN_MAIN, canRunNative, inC, isInstalled } from './lone-native.js';
 
 async function failureOf(build: Build): Promise<string[]> {
   const program = new LoneNative(build);
@@ -22,6 +22,14 @@ describe.runIf(canRunNative)('a native program', () => {
     ['volatile char data[999]; run();', /crashes with SIGSEGV/],
   ])('fails with %j', async (body, failure) => {
     expect(await failureOf(inC(body))).toEqual([expect.stringMatching(failure)]);
+  });
+
+  test.each([
+    ['at once', RUN_MAIN],
+    ['after a sleep', `await new Promise((wake) => setTimeout(wake, 50)); ${RUN_MAIN}`],
+  ])('gets the name of its language if it is started %s', async (_, start) => {
+    const hello = await new LoneNative(inC('', '-g', start)).hello();
+    expect(hello).toMatchObject({ implementation: { language: 'C' } });
   });
 
   test('is told how to get its lines', async () => {
