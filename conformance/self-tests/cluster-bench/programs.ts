@@ -175,7 +175,39 @@ async function timeNodeSample(bench: Bench): Promise<void> {
   }
 }
 
-export const PROGRAM_BENCHMARKS: readonly string[] = ['samples', 'node_sample', ...PROGRAM_NAMES];
+const SAMPLE_BUILDS: Readonly<Record<string, string>> = {
+  javascript: 'true',
+  c: 'cc -g -o sample-node sample-node.c',
+  rust: 'rustc -g --edition 2021 sample-node.rs',
+};
+
+/** Each table has the same Paxos in three languages. */
+async function compareNativeWithNode(bench: Bench): Promise<void> {
+  const { stopwatch, cli, runCount, newFolder } = bench;
+  // The program's own processes escape the count of CPU time, so only the elapsed time is fair.
+  async function printTime(name: string, adapter: string): Promise<void> {
+    const args = [`--random-runs=${runCount}`, '--program', adapter];
+    const { seconds, steps } = await timeTest(stopwatch, cli, args);
+    print(`  ${name.padEnd(28)}${seconds.toFixed(2).padStart(7)} s       ${count(steps)} steps`);
+  }
+
+  print(`The samples, on UDP: elapsed seconds for ${count(runCount)} runs`);
+  for (const [language, build] of Object.entries(SAMPLE_BUILDS)) {
+    const folder = join(await initTemplate(bench, 'program', language), 'paxos-program');
+    await runTool(folder, 'sh', ['-c', build]);
+    await printTime(language, join(folder, 'adapter.mjs'));
+  }
+  print(`A replicated log, on TCP: elapsed seconds for ${count(runCount)} runs`);
+  for (const name of ['node_machine', 'c_machine', 'rust_machine'] as const)
+    await printTime(name, placeProgram(name, newFolder()));
+}
+
+export const PROGRAM_BENCHMARKS: readonly string[] = [
+  'samples',
+  'node_sample',
+  'native',
+  ...PROGRAM_NAMES,
+];
 
 /** `names` are some of `PROGRAM_BENCHMARKS`. */
 export const comparePrograms = (runCount: number, names: readonly string[]): Promise<void> =>
@@ -196,4 +228,8 @@ export const comparePrograms = (runCount: number, names: readonly string[]): Pro
         if (languageOf(subject) === language.name && names.includes(subject))
           await timeVerdicts(bench, subject, placeProgram(subject, newFolder()));
     }
+    if (!names.includes('native')) return;
+    const missing = missingPrograms({ cc: 'gcc', cargo: 'cargo' });
+    if (missing === undefined) await compareNativeWithNode(bench);
+    else print(`Native programs: skipped: ${missing}`);
   });

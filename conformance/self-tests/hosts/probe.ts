@@ -5,6 +5,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { FileOperation } from '../../../src/trace/wire/wire.js';
 import { OTHER_LOCALE_ENV } from './locale.js';
 
 export const NODES = ['n1', 'n2', 'n3'];
@@ -22,6 +23,7 @@ export interface Answer {
   unsupported?: boolean;
   error?: { message: string; hostLimit?: boolean };
   uncaught?: string;
+  files?: FileOperation[];
   lines?: { out?: number; printed?: string; fired?: true; stack: string[] }[];
   out: { to: string; message: unknown }[];
   events: unknown[];

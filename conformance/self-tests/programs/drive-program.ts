@@ -6,13 +6,18 @@ import { canBuild } from './go/project.js';
 import { canRunJava } from './java/jdk.js';
 import { canRunNative, isInstalled } from './native/lone-native.js';
 import { canRunNode } from './node/lone-node.js';
-import { type MachineProgramName, type ProgramName, placeProgram } from './planted-bugs.js';
+import {
+  type MachineProgramName,
+  type ProgramName,
+  languageOf,
+  placeProgram,
+} from './planted-bugs.js';
 import { canRunPrograms } from './python/layer.js';
 
 export type AnyProgramName = ProgramName | MachineProgramName;
 
-const CAN_RUN: Readonly<Record<string, boolean>> = {
-  py: canRunPrograms,
+const CAN_RUN: Readonly<Record<ReturnType<typeof languageOf>, boolean>> = {
+  python: canRunPrograms,
   go: canBuild,
   java: canRunJava,
   node: canRunNode,
@@ -20,7 +25,7 @@ const CAN_RUN: Readonly<Record<string, boolean>> = {
   rust: canRunNative && isInstalled('cargo'),
 };
 
-export const canDrive = (name: AnyProgramName): boolean => CAN_RUN[name.split('_')[0]!]!;
+export const canDrive = (name: AnyProgramName): boolean => CAN_RUN[languageOf(name)];
 
 /** `bug` is empty for the correct program. */
 export type DriveProgram = (bug: string, ...options: string[]) => CliResult;

@@ -2,6 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { FileOperation } from '../../../src/trace/wire/wire.js';
 import type { Answer, Probe } from '../hosts/probe.js';
 import { UncaughtErrors } from './uncaught.js';
 
@@ -24,6 +25,7 @@ export function writeFiles(folder: string, files: Readonly<Record<string, string
 export abstract class LoneProgram {
   readonly sent: Message[] = [];
   readonly events: unknown[] = [];
+  readonly fileOperations: FileOperation[] = [];
   readonly uncaught: UncaughtErrors = new UncaughtErrors();
   /** Set it before `start`, and each entry of an answer's `lines` is collected with its text. */
   explains = false;
@@ -108,6 +110,7 @@ export abstract class LoneProgram {
         if (fired) this.timerLines.push(stack[0]!);
         else this.lines.push([printed ?? messages[out]!.text, ...stack]);
       this.events.push(...answer.events);
+      this.fileOperations.push(...(answer.files ?? []));
       this.uncaught.note(answer);
     };
     if (command !== undefined) take(await node.ask(command, fields));

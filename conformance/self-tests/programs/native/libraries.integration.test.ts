@@ -1,7 +1,10 @@
 // Libraries of storage and of events run unedited. `.ci/setup` installs them.
 
 import { describe, expect, test } from 'vitest';
+import { canBuild } from '../go/project.js';
 import { type Build, LoneNative, RUN_MAIN, canRunNative, hasHeader } from './lone-native.js';
+
+const TAKES_LINES = `${RUN_MAIN} node.onRequest = node.type;`;
 
 const inCpp = (header: string, body: string, flags: string): Build => ({
   files: {
@@ -13,7 +16,7 @@ const inCpp = (header: string, body: string, flags: string): Build => ({
       int main(int, char **arguments) { int port = atoi(arguments[1]); ${body} }`,
   },
   command: `c++ -std=c++20 -w -o main main.cpp ${flags}`,
-  start: `${RUN_MAIN} node.onRequest = node.type;`,
+  start: TAKES_LINES,
 });
 
 const inLevels = (name: string): string[] => [
@@ -108,22 +111,60 @@ const LOOPS: string[][] = [
   ],
 ];
 
+const IN_GO: Build = {
+  files: {
+    'go.mod': 'module main\n',
+    'main.go': `package main
+      // #cgo LDFLAGS: -lsqlite3
+      // #include <sqlite3.h>
+      import "C"
+      import ("fmt"; "unsafe")
+      func main() {
+        var db *C.sqlite3
+        run := func(sql string) { C.sqlite3_exec(db, C.CString(sql), nil, nil, nil) }
+        C.sqlite3_open(C.CString("db"), &db)
+        run("pragma journal_mode = wal; create table if not exists t as select 'none' as v")
+        var rows *C.sqlite3_stmt
+        C.sqlite3_prepare_v2(db, C.CString("select v from t"), -1, &rows, nil)
+        C.sqlite3_step(rows)
+        fmt.Println(C.GoString((*C.char)(unsafe.Pointer(C.sqlite3_column_text(rows, 0)))))
+        C.sqlite3_finalize(rows)
+        for value := ""; ; {
+          fmt.Scan(&value)
+          run("pragma synchronous = " + map[byte]string{'s': "2", 'l': "0"}[value[0]])
+          run("update t set v = '" + value + "'")
+        }
+      }`,
+  },
+  command: 'CGO_ENABLED=1 CC=cc go build -o main',
+  start: TAKES_LINES,
+};
+
+/** The program prints the stored value, and then stores each word, with a sync if it begins with s. */
+async function expectSyncs(build: Build): Promise<void> {
+  const program = new LoneNative(build);
+  async function listKinds(value: string): Promise<string[]> {
+    program.fileOperations.length = 0;
+    await program.request(value, 50);
+    return [...new Set(program.fileOperations.map((operation) => operation.do))];
+  }
+  expect(await program.start()).toEqual(['none']);
+  expect(await listKinds('synced')).toEqual(expect.arrayContaining(['write', 'sync']));
+  expect(await listKinds('loose')).toEqual(['write']);
+  expect(await program.restart()).toEqual(['loose']);
+}
+
 describe.runIf(canRunNative)('a native program', { timeout: 300_000 }, () => {
   for (const [header = '', flags = '', read, write] of STORES)
     test.runIf(hasHeader(header))(`shows the syncs of ${header}, and restarts`, async () => {
       const body = `std::string old = "none"; ${read} puts(old.c_str());
         for (char value[9] = ""; scanf("%8s", value) == 1;) { bool syncs = *value == 's'; ${write} }`;
-      const program = new LoneNative(inCpp(header, body, flags));
-      async function listKinds(value: string): Promise<string[]> {
-        await program.request(value, 0);
-        const { files } = (await program.lastAnswer()) as { files: { do: string }[] };
-        return [...new Set(files.map((operation) => operation.do))];
-      }
-      expect(await program.start()).toEqual(['none']);
-      expect(await listKinds('synced')).toEqual(expect.arrayContaining(['write', 'sync']));
-      expect(await listKinds('loose')).toEqual(['write']);
-      expect(await program.restart()).toEqual(['loose']);
+      await expectSyncs(inCpp(header, body, flags));
     });
+
+  test.runIf(canBuild && hasHeader('sqlite3.h'))('shows the syncs of SQLite under Go', async () => {
+    await expectSyncs(IN_GO);
+  });
 
   for (const [header = '', flags = '', body = ''] of LOOPS)
     test.runIf(hasHeader(header))(`runs the timers and sockets of ${header}`, async () => {

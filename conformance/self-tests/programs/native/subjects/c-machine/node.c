@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -76,7 +77,7 @@ static void store(const State *state) {
   Word target = "state";
   if (!has_bug("in-place")) snprintf(target, sizeof target, "state.%d", ++store_count);
   int file = open(target, O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  ssize_t size = (const char *)&state->votes[state->slot_count] - (const char *)state;
+  ssize_t size = offsetof(State, votes) + state->slot_count * sizeof *state->votes;
   if (write(file, state, (size_t)size) != size) abort();
   if (!has_bug("no-sync")) fsync(file);
   close(file);
