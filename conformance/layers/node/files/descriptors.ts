@@ -133,9 +133,9 @@ export function truncate(descriptor: number, size = 0): void {
   if (path !== undefined) journal().add('truncate', path, { offset: size });
 }
 
-export function sync(descriptor: number): void {
+export function sync(descriptor: number, range?: { offset: number; size: number }): void {
   const path = pathOf(descriptor, 'fsync');
-  if (path !== undefined && overlay().isOwn(path)) journal().add('sync', path);
+  if (path !== undefined && overlay().isOwn(path)) journal().add('sync', path, range);
 }
 
 /** Follows the open files at or below a path through a rename. Without `to`, they lose their name. */

@@ -9,7 +9,7 @@ import { noteChange } from './times.js';
 const MAX_OPERATIONS = 2000;
 const MAX_DATA_LENGTH = 350_000;
 
-type Details = Pick<FileOperation, 'to' | 'offset' | 'data'>;
+type Details = Pick<FileOperation, 'to' | 'offset' | 'size' | 'data'>;
 
 /** The protocol's paths are relative to the node's folder, which stands for the root. */
 export const nameInFolder = (path: string): string => path.slice(1) || '.';

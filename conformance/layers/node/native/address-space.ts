@@ -74,7 +74,7 @@ export class AddressSpace {
   constructor(private readonly child: Child) {}
 
   /** No address is used twice. */
-  private take(bytes: number): number {
+  take(bytes: number): number {
     const address = this.next;
     this.next += ceil(bytes) + PAGE;
     return address;

@@ -19,7 +19,7 @@ const RECORD_BYTES = 88;
 /** A call that the shim makes for real. */
 export class RealCall {
   constructor(
-    readonly name: 'mmap' | 'openat' | 'close' | 'exit_group',
+    readonly name: 'mmap' | 'mremap' | 'openat' | 'close' | 'exit_group',
     readonly args: readonly number[],
   ) {}
 }

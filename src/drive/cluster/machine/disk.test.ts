@@ -48,6 +48,7 @@ class Node {
     if (kind === 'rename') return { ...listed, to: argument };
     if (kind === 'truncate') truncateSync(real, Number(argument));
     if (kind === 'truncate') return { ...listed, offset: Number(argument) };
+    if (kind === 'sync' && argument !== '') return { ...listed, offset: Number(argument), size: 1 };
     if (kind !== 'write') return listed;
     const offset = statSync(real).size;
     appendFileSync(real, argument);
@@ -67,6 +68,8 @@ describe('a power failure', () => {
   test.each<[script: string, PowerLoss, kept: Record<string, string>]>([
     ['write s +', 'unsynced', { s: 'old' }],
     ['write s +; sync s; write s !', 'unsynced', { s: 'old+' }],
+    ['write s +; write s !; sync s 3', 'unsynced', { s: 'old+' }],
+    ['write s +; sync s 2; sync s 4', 'unsynced', { s: 'old' }],
     ['write s +; sync .', 'unsynced', { s: 'old' }],
     ['write s +; sync', 'unsynced', { s: 'old+' }],
     ['truncate s 0; write s new', 'unsynced', { s: 'old' }],

@@ -127,6 +127,7 @@ static long confine(void) {
       ALLOW(rt_sigreturn),
       ALLOW(THREAD_POINTER_CALL),
       ALLOW(mmap),
+      ALLOW(mremap),
       ALLOW(openat),
       ALLOW(close),
       ALLOW(setitimer),
