@@ -40,7 +40,7 @@ export function missingAddon(path: string): Error {
   const name = relative(real.process.cwd(), path).split('node_modules/').at(-1);
   const what = `the addon ${name}, which is compiled code`;
   const error = codedError('ERR_DLOPEN_DISABLED', describeLimit(what));
-  current().step.missingAddon = { what, stack: error.stack };
+  current().step.unavailable = { what, stack: error.stack };
   notify(`the program has tried to load ${what}, and has got an error.`);
   return error;
 }
@@ -57,18 +57,18 @@ export function noteRefusal(error: unknown): void {
 
 /**
  * A package without a fallback may throw an error of its own, or the program may exit. A restart is
- * blamed all the same, since the first start has done without the addon.
+ * blamed all the same, since the first start has done without it.
  */
-function noteMissingAddon(failure: string): void {
+function noteUnavailable(failure: string): void {
   const { step, number } = current();
-  if (step.missingAddon === undefined || number > 0) return;
-  const { what, stack } = step.missingAddon;
+  if (step.unavailable === undefined || number > 0) return;
+  const { what, stack } = step.unavailable;
   limit(`${what}. Without it, the program fails with: ${failure.split('\n')[0]}`, stack);
 }
 
 /** Call it when the program has nothing left to wait for, as after `main().catch(console.error)`. */
 export function notePrintedRefusal(): void {
-  const { what, stack } = current().step.missingAddon ?? {};
+  const { what, stack } = current().step.unavailable ?? {};
   if (what !== undefined && hasPrinted(describeLimit(what))) limit(what, stack);
 }
 
@@ -83,7 +83,7 @@ export const isFailedCall = (error: unknown): boolean =>
 /** Fails the test, but lets the run go on, which may lead to something worse. */
 export function reportUncaught(text: string): void {
   const start = current();
-  noteMissingAddon(text);
+  noteUnavailable(text);
   start.step.uncaught ??= text;
   start.hasHadUncaught = true;
 }

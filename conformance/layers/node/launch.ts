@@ -117,7 +117,7 @@ async function readDeclarations(): Promise<Partial<Program>> {
   const host: LayerHost = {
     ...{ id: 'n1', nodes: ['n1'], dir, now: () => 0, random: () => 0, report: { event: ignore } },
     ...{ send: ignore, cancelTimer: ignore },
-    setTimer: (_name, _ms, onTimeout) => void timeouts.push(onTimeout!),
+    setTimer: (_name, _ms, onTimeout) => void timeouts.push(onTimeout),
     choose: (_, choices) => choices[0]!,
   };
   const [runner, step] = [new Runner(new Start(host, new Machine(dir))), new Step()];

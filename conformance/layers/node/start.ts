@@ -39,8 +39,8 @@ export class Step {
   immediateCount = 0;
   switchPointCount = 0;
   uncaught: string | undefined;
-  /** The program may go on without it. */
-  missingAddon: { readonly what: string; readonly stack: string | undefined } | undefined;
+  /** An addon or a system call that the layer has refused. The program may go on without it. */
+  unavailable: { readonly what: string; readonly stack: string | undefined } | undefined;
   /** Ends the test. */
   error: { message: string; hostLimit?: true } | undefined;
   /** Set once the step has ended. */

@@ -13,9 +13,11 @@ export interface ShimProcess {
   readonly ends: readonly [commands: number, events: number];
 }
 
+export type Tool = 'cc' | 'readelf' | 'addr2line' | 'llvm-addr2line';
+
 interface Services {
   /** Writes the tool's output to a file. */
-  runTool(tool: 'cc' | 'readelf' | 'addr2line', args: readonly string[], output: string): void;
+  runTool(tool: Tool, args: readonly string[], output: string): void;
   startShim(path: string): Promise<ShimProcess>;
   attach(shim: ShimProcess): [commands: number, events: number, memory: number];
 }

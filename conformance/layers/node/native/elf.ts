@@ -113,6 +113,15 @@ const debuggable = new Map<string, boolean>();
 export const hasDebugInformation = (path: string): boolean =>
   debuggable.getOrInsertComputed(path, () => listSections(path).has('.debug_line'));
 
+const sanitized = new Map<string, boolean>();
+
+/** That library refuses to start if another is loaded before it. */
+export const needsAddressSanitizer = (path: string): boolean =>
+  sanitized.getOrInsertComputed(
+    path,
+    () => listSections(path).get('.dynstr')?.().includes('libasan.so') === true,
+  );
+
 /** A Go program under this layer has no Go adapter, so it gets a name of its own. */
 export function languageOf(path: string): string {
   const sections = listSections(path);

@@ -3,7 +3,7 @@
 /** Rust puts the message on the next line. */
 const RUST_PANIC = /^thread '.*'.* panicked at (?<place>.*):\d+:$/;
 
-const REASON = /[Aa]ssert|^panic: |^fatal error: |^ *what\(\): |Check failed/;
+const REASON = /[Aa]ssert|^panic: |^fatal error: |^ *what\(\): |Check failed|ERROR: \w+Sanitizer/;
 
 /** Many correct programs let a thread or a task die when its call fails. */
 const LOST_CALL =

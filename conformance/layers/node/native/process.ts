@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { limit, reportUncaught } from '../failures.js';
 import { journal } from '../files/journal.js';
 import type { Stack } from '../frames.js';
+import { statusOf } from '../network/handle.js';
 import { real } from '../real.js';
 import { notify, terminal } from '../runtime/console.js';
 import { FATAL_SIGNALS } from '../runtime/process.js';
@@ -13,7 +14,7 @@ import { AddressSpace } from './address-space.js';
 import { type Arguments, type Trap, Child } from './child.js';
 import { listMappedWrites } from './descriptors/mapped-files.js';
 import { Descriptors } from './descriptors/table.js';
-import { hasDebugInformation } from './elf.js';
+import { hasDebugInformation, needsAddressSanitizer } from './elf.js';
 import { LastWords } from './last-words.js';
 import { type Host, Scheduler } from './scheduler.js';
 import { Signals, nameOfSignal } from './signals.js';
@@ -45,6 +46,10 @@ export interface Launch {
 
 const COLOURS = /\p{Cc}\[[\d;]*m/gu;
 
+/** The calls with which a program prints an error and ends. */
+const GIVES_UP =
+  /^(writev?|close|dup|fcntl|ioctl|lseek|(new)?fstat(at)?|mmap|brk|futex|get(pid|tid|random)|tg?kill|rt_sig\w+|sigaltstack|exit(_group)?)$/;
+
 const NO_LINES =
   'has no debug information. For its lines, build it with -g, or in Rust with debug = true';
 
@@ -64,6 +69,8 @@ export class Process implements Host {
   readonly futexes: Map<number, Thread[]> = new Map<number, Thread[]>();
   /** For each context of asynchronous writes, the events of those that have ended. */
   readonly finishedWrites: Buffer[][] = [];
+  /** The paths to which it has bound Unix sockets. */
+  readonly socketNames: Set<string> = new Set<string>();
   readonly ending: PromiseWithResolvers<Ending> = Promise.withResolvers<Ending>();
   folder: string = real.process.cwd();
   alarm: Timeout | undefined;
@@ -79,7 +86,8 @@ export class Process implements Host {
     [this.path, this.isClient] = [path, isClient];
     this.start.isNative = true;
     this.start.atEnd.push(() => this.stop());
-    const preloaded = [compile('random'), env.LD_PRELOAD ?? []].flat().join(' ');
+    const own = needsAddressSanitizer(path) ? [] : compile('random');
+    const preloaded = [own, env.LD_PRELOAD ?? []].flat().join(' ');
     const variables = Object.entries({ ...env, LD_PRELOAD: preloaded }).map(
       ([name, value]) => `${name}=${value}`,
     );
@@ -123,6 +131,7 @@ export class Process implements Host {
     if (call === undefined)
       throw this.limit(`the system call ${name}. Configure the program to do without it`);
     journal().line = '';
+    if (!GIVES_UP.test(name)) this.start.step.unavailable = undefined;
     return orStatus(() => call(this, ...args));
   }
 
@@ -137,6 +146,12 @@ export class Process implements Host {
     const { step } = this.start;
     if (step.error?.message === error.message) step.error.message += this.describePlace();
     return error;
+  }
+
+  /** Fails a call that most programs can do without. One that gives up at once is not blamed. */
+  refuse(what: string, code: Parameters<typeof statusOf>[0]): number {
+    this.start.step.unavailable = { what, stack: '' };
+    return statusOf(code);
   }
 
   fail(error: unknown): void {

@@ -97,11 +97,9 @@ class CodeFile {
     const unknown = addresses.filter((address) => !this.lines.has(address));
     if (!this.hasLines || unknown.length === 0) return;
     for (const address of unknown) this.lines.set(address, []);
-    const output = tryTool('addr2line', [
-      '-aie',
-      this.path,
-      ...unknown.map((each) => each.toString(16)),
-    ]);
+    const args = ['-aie', this.path, ...unknown.map((each) => each.toString(16))];
+    // That of binutils finds no line of Go, and in version 2.40 names the wrong file for a header.
+    const output = tryTool('llvm-addr2line', args) || tryTool('addr2line', args);
     for (const block of output.split(/^0x/m).slice(1)) {
       const [address = '', ...places] = block.split('\n');
       const own = places.flatMap((place) => {

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { real } from '../real.js';
-import { askBroker } from './broker.js';
+import { type Tool, askBroker } from './broker.js';
 
 const { fs } = real;
 
@@ -23,7 +23,7 @@ export const scratch = { folder: '' };
 const ownFile = (name: string): string => join(scratch.folder, `${name}-${real.process.pid}`);
 
 /** Returns the tool's output. Throws an Error with the reason if it fails. */
-export function runTool(tool: 'cc' | 'readelf' | 'addr2line', args: readonly string[]): string {
+export function runTool(tool: Tool, args: readonly string[]): string {
   const output = ownFile('output');
   askBroker('runTool', tool, args, output);
   return fs.readFileSync(output, 'utf8');

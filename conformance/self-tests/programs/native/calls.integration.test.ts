@@ -92,6 +92,16 @@ const PROGRAMS: Record<string, string> = {
     write(file, "c", 1); pread(file, text, 8, 0); puts(text);`,
   'a logger links to its latest file': `
     SHOW(symlink("log", "latest")); SHOW(symlink("log", "latest")); SHOW(unlink("latest"));`,
+  'a map grows, and shrinks': `
+    int file = open("data", O_RDWR | O_CREAT, 0600); char data; ftruncate(file, 99999);
+    char *map = mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0); *map = 7;
+    map = mremap(map, 4096, 99999, MREMAP_MAYMOVE); map[90000] = 8; SHOW(*map);
+    pread(file, &data, 1, 90000); SHOW(data); SHOW(mremap(map, 99999, 1, 0) == map);`,
+  'a Unix socket gets its rights before it listens': `
+    struct sockaddr_un name = {AF_UNIX, "control"};
+    SHOW(chmod("control", 0600));
+    SHOW(bind(socket(AF_UNIX, SOCK_STREAM, 0), (void *)&name, sizeof name)); SHOW(chmod("control", 0600));`,
+  'its user has a name': 'SHOW(getpwuid(getuid()) != nullptr);',
   'memory grows': `
     char *data = malloc(9); strcpy(data, "kept");
     for (long size = 16; size < 1 << 26; size *= 4) { data = realloc(data, size); data[size - 1] = 1; }
@@ -143,6 +153,27 @@ describe.runIf(canRunNative)('a native program', () => {
     const { files } = (await program.lastAnswer()) as { files: { do: string }[] };
     const kinds = files.map((operation) => operation.do);
     expect(kinds.slice(kinds.lastIndexOf('write'))).toEqual(lasts ? ['write', 'sync'] : ['write']);
+  });
+
+  async function listOperations(work: string): Promise<object[]> {
+    const body = `int file = open("data", O_RDWR | O_CREAT, 0600); ftruncate(file, 32 << 20);
+      char *map = mmap(nullptr, 32 << 20, PROT_WRITE, MAP_SHARED, file, 4096); ${work} pause();`;
+    const program = new LoneNative(inC(body, '-g', TAKES_REQUESTS));
+    await program.start();
+    program.fileOperations.length = 0;
+    await program.request('x', 0);
+    return program.fileOperations;
+  }
+
+  test('syncs only the pages that msync names', async () => {
+    expect(await listOperations('getchar(); msync(map + 8192, 5000, MS_SYNC);')).toMatchObject([
+      { do: 'sync', offset: 12_288, size: 8192 },
+    ]);
+  });
+
+  test('lists its other files beside one that is too large to watch', async () => {
+    const work = 'int other = creat("other", 0600); getchar(); write(other, "a", 1);';
+    expect(await listOperations(work)).toMatchObject([{ do: 'write', data: btoa('a') }]);
   });
 
   test('finds the name of an address', async () => {

@@ -19,6 +19,7 @@ describe.runIf(canRunNative)('a native program', () => {
     ['\n*(volatile int *)8 = 1;', /crashes with SIGSEGV\n {2}at main\.c:2\n/],
     ['\n\nassert(1 > 2);', /SIGABRT after printing: .*1 > 2.*\n {2}at main\.c:3\n/],
     ['puts("no disk");\nexit(2);', /status 2 after printing: no disk\n {2}at main\.c:2\n/],
+    ['memfd_create("x", 0); creat("x", 0600); exit(2);', /^the program exits with status 2/],
     ['volatile char data[999]; run();', /crashes with SIGSEGV/],
   ])('fails with %j', async (body, failure) => {
     expect(await failureOf(inC(body))).toEqual([expect.stringMatching(failure)]);
@@ -30,6 +31,13 @@ describe.runIf(canRunNative)('a native program', () => {
   ])('gets the name of its language if it is started %s', async (_, start) => {
     const hello = await new LoneNative(inC('', '-g', start)).hello();
     expect(hello).toMatchObject({ implementation: { language: 'C' } });
+  });
+
+  test('fails by the verdict of AddressSanitizer', async () => {
+    const body = 'volatile char *data = malloc(1); free(data);\n*data = 1;';
+    expect(await failureOf(inC(body, '-g -fsanitize=address'))).toEqual([
+      expect.stringMatching(/heap-use-after-free.*main\.c:2/s),
+    ]);
   });
 
   test('is told how to get its lines', async () => {
@@ -58,6 +66,13 @@ describe.runIf(canRunNative)('a native program', () => {
     ['symlink("a", "b"); open("b", O_WRONLY);', /a link/],
     ['syscall(SYS_mount);', /the system call mount\. Configure/],
     ['setsockopt(socket(AF_INET, SOCK_STREAM, 0), 1, 18, "abc", 4);', /the socket option 18/],
+    [
+      'struct ifaddrs *all; if (getifaddrs(&all)) perror("x"), exit(1);',
+      /`getifaddrs`\. Without it/,
+    ],
+    ['assert(fopen("/proc/self/status", "r"));', /the file \/proc\/self\/status\. Without it/],
+    ['assert(ioctl(socket(AF_INET, SOCK_DGRAM, 0), SIOCGIFADDR, "") == 0);', /0x8915 of `ioctl`/],
+    ['assert(memfd_create("x", 0) >= 0);', /memfd_create\. Without it, the program fails with/],
     ['fcntl(0, F_SETLEASE, 0);', /the command 1024 of `fcntl`/],
   ])('meets a limit at %s', async (body, advice) => {
     await expect(new LoneNative(inC(body)).start()).rejects.toThrow(advice);

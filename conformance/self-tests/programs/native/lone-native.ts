@@ -31,8 +31,8 @@ export interface Build {
 }
 
 const HEADERS = `
-  arpa/inet.h assert.h errno.h fcntl.h netdb.h poll.h pthread.h signal.h stdio.h stdlib.h string.h
-  sys/epoll.h sys/eventfd.h sys/mman.h sys/random.h sys/signalfd.h sys/stat.h sys/syscall.h
+  arpa/inet.h assert.h errno.h fcntl.h ifaddrs.h netdb.h poll.h pthread.h pwd.h signal.h stdio.h
+  stdlib.h string.h sys/ioctl.h sys/epoll.h sys/eventfd.h sys/mman.h sys/random.h sys/signalfd.h sys/stat.h sys/syscall.h
   sys/time.h sys/timerfd.h sys/uio.h sys/un.h sys/xattr.h time.h unistd.h`;
 
 const PRELUDE = `

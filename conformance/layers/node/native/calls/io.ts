@@ -163,11 +163,12 @@ const ioctl: Call = (process, descriptor, given, address) => {
   }
   if (request === IOCTL.countsBytes) return give(process, address, ints(file.countUnread()));
   const settingsBytes = TERMINAL_SETTINGS.get(request);
+  if (settingsBytes === undefined && request !== IOCTL.windowSize)
+    return process.refuse(`the request 0x${request.toString(16)} of \`ioctl\``, 'ENOTTY');
   if (!(file instanceof Screen)) return statusOf('ENOTTY');
-  if (settingsBytes !== undefined) return give(process, address, Buffer.alloc(settingsBytes));
-  return request === IOCTL.windowSize
-    ? give(process, address, ints((200 << 16) | 50, 0))
-    : statusOf('ENOTTY');
+  const answer =
+    settingsBytes === undefined ? ints((200 << 16) | 50, 0) : Buffer.alloc(settingsBytes);
+  return give(process, address, answer);
 };
 
 const sendfile: Call = (process, descriptor, from, positionAt, size) => {

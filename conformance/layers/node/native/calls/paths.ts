@@ -6,10 +6,9 @@ import { CALLS as FS } from '../../files/calls.js';
 import * as descriptors from '../../files/descriptors.js';
 import { overlay } from '../../files/overlay.js';
 import { statusOf, systemError } from '../../network/handle.js';
-import { tcp } from '../../network/tcp.js';
 import { real } from '../../real.js';
 import { perMachine } from '../../start.js';
-import { STACK } from '../address-space.js';
+import { OWNER, STACK } from '../address-space.js';
 import { DiskFile, TextFile } from '../descriptors/disk-file.js';
 import type { Process } from '../process.js';
 import { type Calls, alike, give } from './common.js';
@@ -26,10 +25,12 @@ const OWNER_RIGHTS = 0o600;
 
 const OWN_EXECUTABLE = '/proc/self/exe';
 
-/** Names resolve in the same way on every machine, and the C library finds its stack. */
+/** Names and users resolve in the same way on every machine, and the C library finds its stack. */
 const TEXTS = new Map([
   ['/etc/hosts', '127.0.0.1 localhost\n'],
-  ['/etc/resolv.conf', 'nameserver 127.0.0.1\nsearch .\n'],
+  ['/etc/resolv.conf', 'nameserver 127.0.0.1\noptions ndots:0\n'],
+  ['/etc/passwd', `paxos:x:${OWNER}:${OWNER}::/home/paxos:/bin/sh\n`],
+  ['/etc/group', `paxos:x:${OWNER}:\n`],
   [
     '/etc/nsswitch.conf',
     'passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n',
@@ -79,8 +80,9 @@ function nameAt(process: Process, folder: number, address: number): string {
     name,
   );
   if (path === OWN_EXECUTABLE) return process.path;
-  if (HIDDEN.test(path)) throw systemError('ENOENT', '');
-  return path;
+  if (!HIDDEN.test(path)) return path;
+  process.refuse(`the file ${path}`, 'ENOENT');
+  throw systemError('ENOENT', '');
 }
 
 function openAt(
@@ -175,7 +177,7 @@ function renameAt(
 /** Rights, owners and times that a program sets do not outlast the call, so it only needs its file. */
 function requireAt(process: Process, folder: number, name: number): number {
   const path = pathAt(process, folder, name);
-  if (!TEXTS.has(path) && !tcp().listeners.has(process.child.readText(name))) FS.access(path);
+  if (!TEXTS.has(path) && !process.socketNames.has(process.child.readText(name))) FS.access(path);
   return 0;
 }
 

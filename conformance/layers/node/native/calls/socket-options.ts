@@ -68,13 +68,14 @@ const OPTIONAL = ['1 38', '1 60', '6 11', '6 36'];
 const BUFFER_BYTES = 212_992;
 const MAX_OPTION_BYTES = 256;
 
+const describeOption = (level: number, number: number): string =>
+  `the socket option ${number | 0} of level ${level | 0}`;
+
 /** Returns undefined for an option that fails as an unknown one does. */
 function nameOption(process: Process, level: number, number: number): string | undefined {
   const name = NAMES[level | 0]?.[number | 0];
   if (name !== undefined || OPTIONAL.includes(`${level | 0} ${number | 0}`)) return name;
-  throw process.limit(
-    `the socket option ${number | 0} of level ${level | 0}. Configure the program to do without it`,
-  );
+  throw process.limit(`${describeOption(level, number)}. Configure the program to do without it`);
 }
 
 function apply(process: Process, file: File, name: string, address: number, value: Buffer): void {
@@ -116,7 +117,7 @@ export const SOCKET_OPTION_CALLS: Calls = {
     const file = process.files.get(descriptor);
     if (!isSocket(file)) return statusOf('ENOTSOCK');
     const name = nameOption(process, level, number);
-    if (name === undefined) return statusOf('ENOPROTOOPT');
+    if (name === undefined) return process.refuse(describeOption(level, number), 'ENOPROTOOPT');
     const value = process.child.read(address, Math.min(size >>> 0, MAX_OPTION_BYTES));
     apply(process, file, name, address, value);
     if (file instanceof Socket) file.options.set(name, value);
@@ -127,7 +128,7 @@ export const SOCKET_OPTION_CALLS: Calls = {
     const file = files.get(descriptor);
     if (!isSocket(file)) return statusOf('ENOTSOCK');
     const name = nameOption(process, level, number);
-    if (name === undefined) return statusOf('ENOPROTOOPT');
+    if (name === undefined) return process.refuse(describeOption(level, number), 'ENOPROTOOPT');
     const value =
       (file instanceof Socket ? file.options.get(name) : undefined) ?? defaultOf(file, name);
     return give(

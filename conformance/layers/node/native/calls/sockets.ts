@@ -22,6 +22,8 @@ import { MESSAGE, openPair, receive, send } from './io.js';
 
 export const TYPE = { stream: 1, datagram: 2, bits: 15 };
 
+const OTHER_FAMILY = 'a Unix socket for datagrams, or a netlink socket as in `getifaddrs`';
+
 const MAX_ADDRESS_BYTES = 128;
 
 /** Offsets in a `struct msghdr`, and in the `struct mmsghdr` that begins with one. */
@@ -122,15 +124,18 @@ export const SOCKET_CALLS: Calls = {
     const [{ files }, family, type] = [process, given | 0, flags & TYPE.bits];
     // The C library tries netlink and the system's log, and does without them.
     if (!Object.values(FAMILY).includes(family) || (family === FAMILY.unix && type !== TYPE.stream))
-      return statusOf('EAFNOSUPPORT');
+      return process.refuse(OTHER_FAMILY, 'EAFNOSUPPORT');
     if (type === TYPE.stream) return files.add(new StreamSocket(files.wake, flags, family));
     if (type === TYPE.datagram) return files.add(new DatagramSocket(files.wake, flags, family));
     throw process.limit('a raw socket. Use TCP or UDP');
   },
   socketpair: (process, _family, flags, _protocol, address) =>
     openPair(process, address, flags, (flags & TYPE.bits) === TYPE.stream ? 'pair' : 'datagrams'),
-  bind: (process, descriptor, address, size) =>
-    socketAt(process, descriptor).bind(readAddress(process, address, size)),
+  bind(process, descriptor, address, size) {
+    const [socket, local] = [socketAt(process, descriptor), readAddress(process, address, size)];
+    if (socket.family === FAMILY.unix) process.socketNames.add(local[0]);
+    return socket.bind(local);
+  },
   connect(process, descriptor, address, size) {
     const socket = socketAt(process, descriptor);
     const hasNoFamily = process.child.read(address, 2).readUInt16LE() === 0;

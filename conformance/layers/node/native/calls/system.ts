@@ -8,7 +8,7 @@ import { ints, longs } from '../bytes.js';
 import { MAX_DESCRIPTORS } from '../descriptors/table.js';
 import type { Process } from '../process.js';
 import { PROCESSOR } from '../x64.js';
-import { type Calls, alike, give } from './common.js';
+import { type Calls, alike, give, refusing } from './common.js';
 
 /** Libraries start a thread for each, and some need two. */
 const PROCESSOR_BITS = 0b11;
@@ -29,9 +29,12 @@ const tellLimit = (process: Process, kind: number, address: number): number =>
 const IDLE_OPTIONS = [1, 4, 15, 29];
 const GETS_NAME = 16;
 
+/** No program sees that its standard library has done without these. */
+const PROBES_OF_LIBRARY = ['clone3', 'rseq', 'statx'];
+
 /** Libraries try these, and have another way if the kernel is too old. */
 const OPTIONAL_CALLS = [
-  ...['clone3', 'rseq', 'statx', 'openat2', 'close_range', 'copy_file_range', 'splice'],
+  ...['openat2', 'close_range', 'copy_file_range', 'splice'],
   ...['io_uring_setup', 'inotify_init', 'inotify_init1', 'pidfd_open', 'memfd_create'],
   ...['membarrier', 'getcpu', 'get_mempolicy', 'mbind', 'mincore', 'perf_event_open', 'capget'],
 ];
@@ -43,7 +46,14 @@ const IDLE_CALLS = [
 ];
 
 export const SYSTEM_CALLS: Calls = {
-  ...alike(OPTIONAL_CALLS, () => statusOf('ENOSYS')),
+  ...Object.fromEntries(
+    OPTIONAL_CALLS.map((name) => [
+      name,
+      (process: Process) => process.refuse(`the system call ${name}`, 'ENOSYS'),
+    ]),
+  ),
+  ...alike(PROBES_OF_LIBRARY, () => statusOf('ENOSYS')),
+  personality: refusing('ThreadSanitizer, or another call of `personality`. Build without it'),
   ...alike(IDLE_CALLS, () => 0),
   ...alike(['getuid', 'geteuid', 'getgid', 'getegid', 'getppid'], () => OWNER),
   ...alike(['getpgrp', 'getpgid', 'getsid', 'setsid'], ({ id }) => id),

@@ -21,7 +21,7 @@ const CLONE = {
 };
 
 const SUBPROCESS =
-  'a subprocess. Give `node.run` the program itself, and the option that keeps it in the foreground';
+  'a subprocess. Configure the program to start none, and to stay in the foreground';
 
 function wakeAt(process: Process, address: number, most: number): number {
   const { futexes } = process;
