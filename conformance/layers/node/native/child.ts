@@ -14,7 +14,7 @@ const { fs } = real;
 
 /** As in shim/shim.c. */
 const [CALL, RETURN, CALL_AND_RETURN, CONTINUE] = [0, 1, 2, 3];
-const RECORD_BYTES = 88;
+const RECORD_BYTES = 96;
 
 /** A call that the shim makes for real. */
 export class RealCall {
@@ -87,6 +87,9 @@ interface Shim {
 
 let shim: Shim | undefined;
 
+/** Where the latest start has put this thread, and where each copy follows it. */
+let processor = 0;
+
 function startShim(): Shim {
   const channel = new Channel(askBroker('startShim', compile('shim')));
   const hello = channel.receive();
@@ -124,6 +127,7 @@ export class Child {
     const { number: pid, args } = this.shim.channel.receive()!;
     if (pid < 0)
       throw limit('another process, since this machine refuses one. Lower --threads', '');
+    processor = args[2];
     this.channel = new Channel({ pid, ends: [args[0], args[1]] });
     this.frame = this.channel.receive()!.frame;
   }
@@ -137,6 +141,7 @@ export class Child {
   resume(outcome: Outcome, threadPointer: number): Trap | undefined {
     setLong(record, 72, monotonic());
     setLong(record, 80, readWallOffsetMs());
+    setLong(record, 88, processor);
     const kind =
       outcome === UNCHANGED ? CONTINUE : typeof outcome === 'number' ? RETURN : CALL_AND_RETURN;
     this.channel.send(kind, outcome, threadPointer);

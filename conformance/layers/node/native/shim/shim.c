@@ -26,11 +26,11 @@
 enum { CALL, RETURN, CALL_AND_RETURN, CONTINUE };
 
 typedef struct {
-  long kind, thread_pointer, number, arguments[6], now, wall_offset_ms;
+  long kind, thread_pointer, number, arguments[6], now, wall_offset_ms, processor;
 } Command;
 
 typedef struct {
-  long signal, frame, number, arguments[6], readings, unused;
+  long signal, frame, number, arguments[6], readings, unused[2];
 } Event;
 
 // The other side opens `down[1]` and `up[0]` through /proc.
@@ -70,11 +70,20 @@ static void tell_time(const Command *latest, long readings, int clock, struct ti
   *time = (struct timespec){now / 1000000000, now % 1000000000};
 }
 
+// The two sides never run at once, and to wake an idle processor can take longer than ten calls. So both
+// stay on one. Process 0 is the caller.
+static void move(long process, long processor) {
+  unsigned long set[16] = {};
+  set[processor / 64 % 16] = 1UL << processor % 64;
+  REAL(sched_setaffinity, process, sizeof set, set);
+}
+
 static void on_signal(int signal, siginfo_t *info, ucontext_t *frame) {
   static long thread_pointer;
+  static long processor = -1;
   static long readings;
   static Command command;
-  Event event = {signal, (long)frame, info->si_syscall, {ARGUMENTS(frame)}, readings, 0};
+  Event event = {signal, (long)frame, info->si_syscall, {ARGUMENTS(frame)}, readings, {}};
   bool reads_clock = signal == SIGSYS && event.number == SYS_clock_gettime && event.arguments[1] != 0;
   if (reads_clock && readings < MAX_READINGS) {
     tell_time(&command, ++readings, (int)event.arguments[0], (struct timespec *)event.arguments[1]);
@@ -95,6 +104,8 @@ static void on_signal(int signal, siginfo_t *info, ucontext_t *frame) {
   if (command.kind != CONTINUE) RESULT(frame) = result;
   if (command.thread_pointer != thread_pointer) set_thread_pointer(command.thread_pointer);
   thread_pointer = command.thread_pointer;
+  if (command.processor != processor) move(0, command.processor);
+  processor = command.processor;
 }
 
 // Confinement. A program's own calls reach only its memory, and the gate has none that it does not need.
@@ -131,6 +142,8 @@ static long confine(void) {
       ALLOW(openat),
       ALLOW(close),
       ALLOW(setitimer),
+      ALLOW(sched_setaffinity),
+      ALLOW(getcpu),
       ALLOW(pipe2),
       ALLOW(clone),
       ALLOW(prctl),
@@ -150,8 +163,9 @@ static void handle(int signal, long handler) {
 }
 
 // A copy traps at once, so that it can be loaded. It gets a signal for each second of computing.
-static void become_copy(const Channel *own) {
+static void become_copy(const Channel *own, long processor) {
   REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
+  move(0, processor);
   close_channel(&channel);
   channel = *own;
   REAL(setitimer, ITIMER_VIRTUAL, (&(struct itimerval){{1, 0}, {1, 0}}));
@@ -169,16 +183,21 @@ static void become_copy(const Channel *own) {
   for (size_t index = 0; index < sizeof signals / sizeof *signals; index++)
     handle(signals[index], (long)on_signal);
   handle(SIGCHLD, (long)SIG_IGN);
+  long parent = REAL(getppid, 0);
   open_channel(&channel);
   tell((Event){.frame = (long)(stack + sizeof stack), .number = confine()});
   REAL(write, 1, (&(long[]){channel.down[1], channel.up[0]}), 2 * sizeof(long));
   for (;;) {
     await_command();
+    // This process is free to move, so the kernel has just woken it on the least busy processor.
+    unsigned processor = 0;
+    REAL(getcpu, &processor);
+    move(parent, processor);
     Channel copy = {{-1, -1}, {-1, -1}};
     long child = open_channel(&copy);
     if (child == 0) child = REAL(clone, SIGCHLD);
-    if (child == 0) become_copy(&copy);
-    tell((Event){.number = child, .arguments = {copy.down[1], copy.up[0]}});
+    if (child == 0) become_copy(&copy, processor);
+    tell((Event){.number = child, .arguments = {copy.down[1], copy.up[0], processor}});
     close_channel(&copy);
   }
 }

@@ -8,7 +8,7 @@ serveProgram({
   profiles: ['multi'],
   nodeOf: (_host, port) => port - 8100,
   async start(node) {
-    await node.run('node', [node.index, node.count]);
+    await node.run(`${import.meta.dirname}/node`, [node.index, node.count]);
     const lines = new EventEmitter();
     node.onRequest = (value) => {
       node.type(value);
