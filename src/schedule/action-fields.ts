@@ -116,6 +116,7 @@ const FAULT_CHECKS: ReadonlyMap<string, (value: unknown) => boolean> = new Map(
     overlap: isTrue,
     join: isTrue,
     split: isPositive,
+    short: isPositive,
     refusal: isTrue,
     pause: isPositive,
   } satisfies Record<keyof StepFaults, unknown>),
@@ -133,7 +134,7 @@ function findFaultProblem(action: NodeAction): string | null {
   return isObject(faults) &&
     Object.entries(faults).every(([name, value]) => FAULT_CHECKS.get(name)?.(value) === true)
     ? null
-    : '"faults" may have only "overlap", "join" and "refusal", which are true, and "split" and "pause", which are numbers from 1 up';
+    : '"faults" may have only "overlap", "join" and "refusal", which are true, and "split", "short" and "pause", which are numbers from 1 up';
 }
 
 function findCutProblem(action: NodeAction): string | null {

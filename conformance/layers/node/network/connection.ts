@@ -1,7 +1,7 @@
 /** One end of a connection between nodes, in the protocol that ../../README.md describes. */
 
 import type { Stack } from '../frames.js';
-import type { Start } from '../start.js';
+import type { Start, Step } from '../start.js';
 import type { Address } from './addresses.js';
 import { type Label, Labeller, labelOfControl } from './labels.js';
 import { type Ending, Stream } from './stream.js';
@@ -50,6 +50,7 @@ export class Connection extends Stream {
   private receivedCount = 0;
   private reportedCount = 0;
   private retryCount = 0;
+  private shortenedIn: Step | undefined;
 
   constructor(
     private readonly all: Connections,
@@ -79,6 +80,19 @@ export class Connection extends Stream {
     this.unsentStack ??= stack;
     this.unsentEnding = ending || this.unsentEnding;
     this.all.toFlush.add(this);
+  }
+
+  override shorten(size: number, ownRoom: number | undefined, findLine: () => string): number {
+    const { step } = this.all.start;
+    if (step.faults.short === undefined || this.shortenedIn === step) return size;
+    let room = ownRoom ?? step.faults.short;
+    for (const { length } of this.unsent) room -= length;
+    for (const { part } of this.unacknowledged)
+      for (const write of part.slice(1)) room -= Buffer.byteLength(write, 'base64');
+    if (size <= room) return size;
+    this.shortenedIn = step;
+    step.met.short ??= findLine();
+    return Math.max(0, room);
   }
 
   flush(): void {

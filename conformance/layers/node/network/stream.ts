@@ -22,6 +22,11 @@ export abstract class Stream {
 
   protected abstract carry(data: Buffer | undefined, ending: Ending, stack?: Stack): void;
 
+  /** Returns how many bytes a write takes that does not block. `ownRoom` is SO_SNDBUF, if it is set. */
+  shorten(size: number, _ownRoom: number | undefined, _findLine: () => string): number {
+    return size;
+  }
+
   get isClosed(): boolean {
     return this.ownEnding === 'close' || this.ownEnding === 'abort';
   }

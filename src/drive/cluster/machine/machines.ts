@@ -44,6 +44,7 @@ export const COUNTED_AS: Readonly<Record<MachineFault, string>> = {
   overlap: 'overlappingRequests',
   join: 'joinedReads',
   split: 'splitReads',
+  short: 'shortWrites',
   refusal: 'refusedConnections',
   pause: 'threadPauses',
 };
@@ -52,6 +53,7 @@ const STEP_TEXTS: Readonly<Record<keyof MetFaults, (node: string) => string>> = 
   overlap: (node) => `${node} took a request while an earlier one was unfinished`,
   join: (node) => `${node} got several writes in one read`,
   split: (node) => `${node} got a long write in several reads`,
+  short: (node) => `${node} had a write that took only part of its bytes`,
   refusal: (node) => `${node} had a connection refused`,
   pause: (node) => `${node} ran other threads while one was paused`,
 };

@@ -39,6 +39,7 @@ const TEXTS: Readonly<Record<MachineFault, FaultText>> = {
   },
   join: { name: 'joined reads' },
   split: { name: 'split reads' },
+  short: { name: 'short writes' },
   refusal: { name: 'refused connections' },
   pause: {
     name: 'paused threads',
@@ -48,7 +49,7 @@ const TEXTS: Readonly<Record<MachineFault, FaultText>> = {
 };
 
 /** The other faults can do only one kind of damage, which shows in the run as a whole. */
-type Cause = Damage | 'overlap' | 'join' | 'split' | 'refusal';
+type Cause = Damage | 'overlap' | 'join' | 'split' | 'short' | 'refusal';
 
 const CAUSES: Readonly<Record<Cause, readonly [what: string, fix: string]>> = {
   tornFile: [
@@ -71,6 +72,10 @@ const CAUSES: Readonly<Record<Cause, readonly [what: string, fix: string]>> = {
   split: [
     'a read that returns only part of a long write, as TCP may',
     'Keep reading until the message is complete.',
+  ],
+  short: [
+    'a write that does not block, and finds the send buffer full',
+    'Check how many bytes it took, and write the rest once the socket is writable.',
   ],
   refusal: [
     'a refused connection, as when the peer has been killed',
@@ -104,7 +109,8 @@ function listMet(finding: ClusterFinding) {
   // Only trials can blame a socket, and they may fail by accident, so visible damage comes first.
   return all.map((each) => {
     const { fault, need } = each;
-    const isAtSocket = fault === 'refusal' || fault === 'join' || fault === 'split';
+    const isAtSocket =
+      fault === 'refusal' || fault === 'short' || fault === 'join' || fault === 'split';
     return { ...each, cause: need && isAtSocket ? fault : undefined };
   });
 }

@@ -88,7 +88,12 @@ export function send(
   function write(): number {
     if (file instanceof DiskFile) beforeChange(process);
     else if (!(file instanceof Counter)) listMappedWrites();
-    const result = file instanceof DatagramSocket ? file.write(data, to) : file.write(data);
+    const result =
+      file instanceof StreamSocket && (file.flags & NONBLOCK || flags & MESSAGE.doesNotWait)
+        ? file.writeSome(data, () => process.findLine())
+        : file instanceof DatagramSocket
+          ? file.write(data, to)
+          : file.write(data);
     if (result === statusOf('EPIPE') && !(flags & MESSAGE.noSignal))
       process.raise(constants.signals.SIGPIPE, process.thread);
     return result;

@@ -144,6 +144,16 @@ export class StreamSocket extends Socket {
     return isWritten ? data.length : statusOf('EPIPE');
   }
 
+  /** Like `write`, for a call that does not block. */
+  writeSome(data: Buffer, findLine: () => string): number {
+    const ownRoom = this.options.get('SO_SNDBUF')?.readInt32LE();
+    const maySend = data.length > 0 && this.isConnected && !this.isShut.writes;
+    const size = maySend ? this.stream!.shorten(data.length, ownRoom, findLine) : data.length;
+    if (size === data.length) return this.write(data);
+    this.touch(); // The buffer empties at once, which is an edge.
+    return size === 0 ? statusOf('EAGAIN') : this.write(data.subarray(0, size));
+  }
+
   shutdown(how: number): number {
     if (!this.isConnected && !this.isListening) return statusOf('ENOTCONN');
     this.isShut.reads ||= how !== SHUT_WRITES;

@@ -12,6 +12,9 @@ import type { Part } from './part.js';
 /** What one packet carries on Ethernet. Real networks hardly ever split a shorter write. */
 const PACKET_BYTES = 1448;
 
+/** What Linux gives a new socket, in the second number of net.ipv4.tcp_wmem. */
+const SEND_BUFFER_BYTES = 16_384;
+
 /** More would pile up proposers, which duel. */
 const MAX_OVERLAPS = 3;
 
@@ -117,6 +120,13 @@ export const REGROUPED_READS = machineFaultPart('join', 0.5, ({ network }, rando
       const isLong = JSON.stringify(action.message).length > PACKET_BYTES;
       return isLong && random.chance(splitRate) ? { split: PACKET_BYTES } : { join: true };
     },
+  });
+});
+
+export const SHORT_WRITES = machineFaultPart('short', 0.3, ({ network }, random) => {
+  const rate = random.pick([0.1, 0.5]);
+  network.cluster.faultHooks.push({
+    chooseFaults: () => (random.chance(rate) ? { short: SEND_BUFFER_BYTES } : undefined),
   });
 });
 
