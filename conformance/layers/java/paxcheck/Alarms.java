@@ -11,6 +11,7 @@ import java.util.concurrent.FutureTask;
 final class Alarms {
   static final String ANY_WAIT = "wait";
   static final String SLEEP = "sleep";
+  static final String SELECT = "select";
 
   /** A longer wait is meant to last for ever. */
   private static final long MAX_MS = 100_000_000_000L;
@@ -73,7 +74,11 @@ final class Alarms {
   }
 
   private void ring(Alarm alarm) {
-    runner.failures.mayHaveLostCall |= runner.host.hasSent || !alarm.kind.equals(SLEEP);
+    if (alarm.kind.equals(SELECT)) {
+      runner.failures.hasLoopTimedOut = true;
+    } else {
+      runner.failures.mayHaveLostCall |= runner.host.hasSent || !alarm.kind.equals(SLEEP);
+    }
     runner.host.lines.add("fired", true, alarm.lines);
     alarm.run();
   }

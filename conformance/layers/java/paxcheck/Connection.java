@@ -14,7 +14,7 @@ final class Connection extends Stream {
   private static final int MAX_RETRIES = 4;
 
   /** What the program has written in one step. `fields` are the ending, and then each write. */
-  private record Part(List<String> fields, Label label) {}
+  private record Part(List<String> fields, Label label, int size) {}
 
   final String peer;
   final String name;
@@ -77,11 +77,17 @@ final class Connection extends Stream {
     if (data.length > 0) {
       unsent.add(data);
       if (unsentStack.isEmpty() && !Arrays.equals(data, ObjectStreams.HEADER)) {
-        unsentStack = runner.host.lines.findStack();
+        unsentStack = runner.host.lines.findSender();
       }
     }
     unsentEnding = ending.isEmpty() ? unsentEnding : ending;
     runner.tcp.toFlush.add(this);
+  }
+
+  @Override
+  int countUnacknowledged() {
+    return unsent.stream().mapToInt(write -> write.length).sum()
+        + unacknowledged.stream().mapToInt(Part::size).sum();
   }
 
   void flush() {
@@ -96,7 +102,7 @@ final class Connection extends Stream {
     } else {
       unsent.forEach(write -> fields.add(Base64.getEncoder().encodeToString(write)));
     }
-    unacknowledged.add(new Part(fields, label));
+    unacknowledged.add(new Part(fields, label, data.length));
     // A dialer retries until it is acknowledged, which also fetches a lost reply.
     needsAnswer |= isDialer || receivedCount == reportedCount;
     Label shown = label == null ? control(unsentEnding.isEmpty() ? "open" : "close") : label;

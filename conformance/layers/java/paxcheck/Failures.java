@@ -35,7 +35,8 @@ final class Failures {
   private static final int MAX_FRAMES = 20;
 
   private static final String NATIVE_LIBRARY =
-      "a native library. Choose an implementation in plain Java for this test";
+      "a native library. Choose an implementation in plain Java for this test,"
+          + " such as Netty's NIO transport";
 
   /** The names of exceptions that say that bytes make no message. Many are IOExceptions. */
   private static final Pattern PARSE_ERRORS =
@@ -43,8 +44,15 @@ final class Failures {
           "EOF|StreamCorrupted|OptionalData|UTFDataFormat|Zip|InvalidProtocolBuffer"
               + "|Pars|Json|Malformed|MismatchedInput|Syntax|Decod");
 
+  /** How event loops and their libraries word a lost call. The last two are codes of gRPC. */
+  private static final Pattern UNANSWERED =
+      Pattern.compile("(?i:timed? ?out|deadline)|: (UNAVAILABLE|CANCELLED)\\b");
+
   /** Set once a connection has ended, or a wait for something has timed out. */
   boolean mayHaveLostCall;
+
+  /** An event loop may do so all the time, so this excuses only an error that names a timeout. */
+  boolean hasLoopTimedOut;
 
   /** The program's own default handler, if it has set one. */
   Thread.UncaughtExceptionHandler handler;
@@ -208,13 +216,24 @@ final class Failures {
   /** A checked exception is an outcome that the program has declared. */
   private boolean isFailedRequest(Throwable error) {
     return runner.threads.running.isRequest
-        && mayHaveLostCall
+        && (mayHaveLostCall || hasLoopTimedOut)
         && !(error instanceof RuntimeException || error instanceof Error)
         && Loader.owns(error.getClass());
   }
 
+  private boolean isUnanswered(Throwable error) {
+    boolean isOfNetwork =
+        error instanceof IOException
+            || error instanceof TimeoutException
+            || Loader.isFromJar(error.getClass().getName());
+    return isOfNetwork
+        && (hasLoopTimedOut || mayHaveLostCall)
+        && UNANSWERED.matcher(error.toString()).find();
+  }
+
   private boolean isLostCall(Throwable error) {
     return switch (error) {
+      case Throwable _ when isUnanswered(error) -> true;
       case Throwable _ when ownErrors.contains(error) -> false;
       case FileNotFoundException _, FileSystemException _, NotSerializableException _ -> false;
       case MarshalException _, ServerError _ -> false;
@@ -317,7 +336,7 @@ final class Failures {
     return causes;
   }
 
-  private String format(Throwable error) {
+  String format(Throwable error) {
     List<String> parts =
         causesOf(error).stream().map(cause -> cause + formatFrames(cause.getStackTrace())).toList();
     return runner.disk.withoutFolder(String.join("\nCaused by: ", parts));

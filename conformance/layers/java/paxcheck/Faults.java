@@ -11,6 +11,7 @@ final class Faults {
 
   private final Map<String, Object> wanted;
   private final Set<String> refusingPeers = new HashSet<>();
+  private final Set<Stream> shortenedStreams = new HashSet<>();
   private int switchPointCount;
 
   Faults(Map<String, Object> command) {
@@ -37,6 +38,19 @@ final class Faults {
       meet("refusal", CallStack.findOwnLine());
     }
     return refuses;
+  }
+
+  /** Returns how many bytes a write takes that does not block. `ownRoom` is SO_SNDBUF, or 0. */
+  int shorten(int size, Stream stream, int ownRoom) {
+    if (!has("short") || !(stream instanceof Connection)) {
+      return size;
+    }
+    long room = (ownRoom > 0 ? ownRoom : Json.number(wanted, "short")) - stream.countUnacknowledged();
+    if (size <= room || !shortenedStreams.add(stream)) {
+      return size;
+    }
+    meet("short", CallStack.findOwnLine());
+    return (int) Math.max(0, room);
   }
 
   boolean awaitsPause() {

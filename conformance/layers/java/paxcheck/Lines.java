@@ -39,6 +39,22 @@ final class Lines {
     return Stream.concat(own.stream(), earlier.stream()).limit(MAX_LINES).toList();
   }
 
+  /** Like {@link #findStack}. For an event loop, it adds the lines that have handed it the work. */
+  List<String> findSender() {
+    Threads.Fiber running = Runner.current.threads.running;
+    if (!areWanted || running == null) {
+      return List.of();
+    }
+    List<String> own = CallStack.listProgramLines();
+    List<String> handed = running.cause.lines();
+    if (own.isEmpty()) {
+      return running.answeredLines.isEmpty() ? handed : running.answeredLines;
+    }
+    return running.isEventLoop
+        ? Stream.concat(own.stream(), handed.stream()).limit(MAX_LINES).toList()
+        : findStack();
+  }
+
   /** Also names a wait of the adapter, and a worker's wait for a task. */
   List<String> findWait() {
     String line = CallStack.findOwnLine();

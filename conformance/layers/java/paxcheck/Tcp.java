@@ -40,9 +40,8 @@ final class Tcp {
   }
 
   /** Returns null if the connection is refused at once. */
-  Stream dial(String peer, InetSocketAddress local, InetSocketAddress remote) {
-    boolean isImmediate =
-        runner.threads.running.isClient || runner.rmi.isRegistry(remote.getPort());
+  Stream dial(String peer, InetSocketAddress local, InetSocketAddress remote, boolean isClient) {
+    boolean isImmediate = isClient || runner.rmi.isRegistry(remote.getPort());
     if (peer.equals(runner.host.id) && isImmediate) {
       var direct = new Stream.Direct(local, remote, null);
       Deque<Stream> backlog = listeners.get(remote.getPort());

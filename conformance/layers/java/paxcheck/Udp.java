@@ -34,7 +34,7 @@ final class Udp {
 
   private void sendTo(String peer, Label label, Map<String, Object> wire) {
     runner.host.send(peer, label, wire);
-    runner.host.explainLatest(runner.host.lines.findStack());
+    runner.host.explainLatest(runner.host.lines.findSender());
   }
 
   void receive(Map<String, Object> wire) {

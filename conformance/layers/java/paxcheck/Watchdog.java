@@ -12,7 +12,7 @@ final class Watchdog {
 
   private static final long CHECK_MS = 1000;
 
-  /** A first step loads the program's libraries, with a JVM that is still cold. */
+  /** It counts from the latest class that was loaded, since a large program has thousands. */
   private static final long MAX_CPU_NANOS = 5_000_000_000L;
 
   private static final int MAX_IDLE_CHECKS = 15;
@@ -59,6 +59,7 @@ final class Watchdog {
   private boolean neverEnds(long id) throws InterruptedException {
     long first = readCpuNanos();
     long latest = first;
+    long classCount = countClasses();
     for (int idleChecks = 0; latest - first < MAX_CPU_NANOS && idleChecks < MAX_IDLE_CHECKS; ) {
       Thread.sleep(CHECK_MS);
       if (id != commandId) {
@@ -66,9 +67,17 @@ final class Watchdog {
       }
       long earlier = latest;
       latest = readCpuNanos();
+      if (classCount != countClasses()) {
+        classCount = countClasses();
+        first = latest;
+      }
       idleChecks = latest == earlier ? idleChecks + 1 : 0;
     }
     return true;
+  }
+
+  private static long countClasses() {
+    return ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
   }
 
   private long readCpuNanos() {
