@@ -40,6 +40,22 @@ test.each([
   expect(await calmStartsOf([0, 700, 1495, ...laterMs])).toEqual(lengths);
 });
 
+test('heartbeats whose labels never repeat soon stop counting as news', async () => {
+  const beat = { timers: [{ id: 'beat', after: 100 }] };
+  let count = 0;
+  const harness = await createHarnessOf(3, {
+    capabilities: { timers: true, sockets: true },
+    createNode: () => ({
+      start: () => beat,
+      propose: () => undefined,
+      deliver: () => undefined,
+      fire: () => ({ ...beat, out: [{ to: 'n1', message: { type: `id${count++}` } }] }),
+    }),
+  });
+  // Twice the time of 16 heartbeats, and 10 ms.
+  expect(3 * (await watchJoining(harness))!.calmMsPerNode).toBeCloseTo(3210);
+});
+
 test('a start in which a node fails shortens no other', async () => {
   expect(await calmStartsOf([0, 700, 1495, 1495, 1495], 'n5')).toEqual([3000, 4000, 5000]);
 });

@@ -1,5 +1,6 @@
 /** Finds out how long a program's nodes need to join each other, and whether they die if they cannot. */
 
+import { entryOf } from '../../../base/entries.js';
 import { segmentOf } from '../../../schedule/segment.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness } from '../harness/harness.js';
@@ -11,6 +12,9 @@ import { shapeIn } from '../simulation/message-shape.js';
 const WATCHED_MS = 20_000;
 /** A call may take minutes to time out. */
 const CUT_OFF_MS = 300_000;
+
+/** More are no kinds, but words that a layer has found in binary data, such as a random id. */
+const MAX_KINDS_PER_LINK = 16;
 
 /** Timeouts are random, so several seeds are watched, and a calm start takes longer than any did. */
 const SEEDS = 3;
@@ -47,7 +51,7 @@ async function timeNews(
   ms: number,
   usualCount: number,
 ): Promise<number[]> {
-  const seen = new Set<string>();
+  const kindsByLink = new Map<string, Set<string>>();
   const lastWrites = new Map<string, number>();
   const timesMs: number[] = [];
   const hasJoined = (): boolean =>
@@ -56,10 +60,13 @@ async function timeNews(
     isLate: () => hasJoined() || harness.options.isLate(),
     arrives(inFlight) {
       const { from, to, message } = inFlight;
-      const news = `${from} ${to} ${shapeIn(cluster, message)}`;
-      if (from !== to && !isUpkeep(inFlight, lastWrites) && !seen.has(news))
-        timesMs.push(cluster.nowMs);
-      seen.add(news);
+      const [seen, kind] = [
+        entryOf(kindsByLink, `${from} ${to}`, () => new Set()),
+        shapeIn(cluster, message),
+      ];
+      const isNews = !seen.has(kind) && seen.size < MAX_KINDS_PER_LINK;
+      if (from !== to && !isUpkeep(inFlight, lastWrites) && isNews) timesMs.push(cluster.nowMs);
+      seen.add(kind);
       return true;
     },
   });

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import type { Duplex } from 'node:stream';
 import { inflate, showBodies } from './payload.js';
-import { showProtobuf } from './protobuf.js';
+import { listFieldNumbers, showProtobuf } from './protobuf.js';
 import { attempt, ensure, MAX_PAYLOAD_BYTES, quote, Reader, showBytes, textOf } from './values.js';
 
 const require = createRequire(import.meta.url);
@@ -23,6 +23,9 @@ const [FRAME_HEAD_BYTES, GRPC_HEAD_BYTES] = [9, 5];
 const MAX_MESSAGES = 16;
 const NOTHING: Buffer = Buffer.alloc(0);
 
+/** These may parse as protobuf by chance, but a real message hardly begins with a field above 7. */
+const WORDS = /^([A-Za-z]+)[ -~]*$/;
+
 export const beginsHttp2 = (bytes: Buffer): boolean =>
   bytes.toString('latin1', 0, PREFACE.length) === PREFACE;
 
@@ -33,7 +36,39 @@ export interface Call {
 
 function showGrpcMessage(bytes: Buffer, isCompressed: boolean): string {
   const body = (isCompressed ? inflate(bytes) : undefined) ?? bytes;
+  if (WORDS.test(body.toString('latin1'))) return showBytes(body);
   return attempt(() => showProtobuf(body, false)) ?? showBodies(body) ?? showBytes(body);
+}
+
+interface Frame {
+  readonly kind: string;
+  readonly flags: number;
+  readonly stream: number;
+  readonly content: Buffer;
+}
+
+function takeFrame(reader: Reader): Frame {
+  const size = reader.unsigned(3, 'big');
+  const [kind = 'frame', flags] = [FRAMES[reader.unsigned(1)], reader.unsigned(1)];
+  return { kind, flags, stream: reader.unsigned(4, 'big'), content: reader.take(size) };
+}
+
+/**
+ * Names the kind of some whole frames, and throws for other bytes. A call's path cannot be read without
+ * all earlier headers, so the fields of its first message stand for it.
+ */
+export function kindOfFrames(bytes: Buffer): string {
+  const fresh = beginsHttp2(bytes) ? bytes.subarray(PREFACE.length) : bytes;
+  const frames = new Reader(fresh).all(takeFrame);
+  ensure(frames.every(({ kind }) => kind !== 'frame' && kind !== 'push'));
+  const data = frames.find(({ kind, content }) => kind === 'data' && content.length > 0)?.content;
+  if (data === undefined)
+    return frames.some(({ kind }) => kind === 'headers') ? 'headers' : 'upkeep';
+  const fields = attempt(() => {
+    const body = new Reader(data.subarray(GRPC_HEAD_BYTES)).take(data.readUInt32BE(1));
+    return WORDS.exec(body.toString('latin1'))?.[1] ?? listFieldNumbers(body).join();
+  });
+  return `data ${fields ?? ''}`;
 }
 
 /** One direction of a connection. After it has thrown, it has lost its place for good. */
@@ -64,10 +99,8 @@ export class Http2Sender {
       reader.rest.length >= FRAME_HEAD_BYTES &&
       reader.rest.length >= FRAME_HEAD_BYTES + reader.rest.readUIntBE(0, 3)
     ) {
-      const size = reader.unsigned(3, 'big');
-      const [kind = 'frame', flags] = [FRAMES[reader.unsigned(1)], reader.unsigned(1)];
-      const stream = reader.unsigned(4, 'big');
-      const texts = this.readFrame(kind, flags, stream, new Reader(reader.take(size)));
+      const { kind, flags, stream, content } = takeFrame(reader);
+      const texts = this.readFrame(kind, flags, stream, new Reader(content));
       kinds.add(kind);
       if (texts !== undefined)
         shown.set(stream, [...(shown.get(stream) ?? []), ...texts].slice(0, MAX_MESSAGES));

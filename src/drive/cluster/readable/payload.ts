@@ -84,13 +84,15 @@ function joinChunks(bytes: Buffer): Buffer {
   return Buffer.concat(chunks);
 }
 
-export function showPayload(bytes: Buffer): string | undefined {
+/** `layerText` is how the layer shows the bytes. That of Java has all headers of HTTP. */
+export function showPayload(bytes: Buffer, layerText: string): string | undefined {
   const headEnd = bytes.indexOf('\r\n\r\n');
   const head = bytes.toString('latin1', 0, Math.max(headEnd, 0));
   const { request, status } = HTTP_HEAD.exec(head)?.groups ?? {};
   const firstLine = request ?? status;
   if (firstLine === undefined) return showBodies(bytes);
   const body = bytes.subarray(headEnd + 4);
-  const text = showBodies(/^transfer-encoding: *chunked/im.test(head) ? joinChunks(body) : body);
-  return text === undefined ? undefined : `${firstLine} ${text}`;
+  const content = /^transfer-encoding: *chunked/im.test(head) ? joinChunks(body) : body;
+  const text = showBodies(content) ?? (HTTP_HEAD.test(layerText) ? textOf(content) : undefined);
+  return text === undefined ? undefined : `${firstLine} ${text}`.trim();
 }

@@ -59,5 +59,9 @@ function readMessage(bytes: Buffer, isGuess: boolean, depth: number): Group {
   return message;
 }
 
+export const listFieldNumbers = (bytes: Buffer): number[] => [
+  ...new Set(new Reader(bytes).all(readField).map(({ number }) => number)),
+];
+
 export const showProtobuf = (bytes: Buffer, isGuess = true): string =>
   showValues([readMessage(bytes, isGuess, 0)]).join('');

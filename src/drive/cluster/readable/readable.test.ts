@@ -2,6 +2,7 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Envelope } from '../../../schedule/schedule.js';
+import { kindOfFrames } from './http2.js';
 import { readableTextsOf } from './readable.js';
 
 /** From Python's pickle, protobuf and msgpack, and Go's go-msgpack and gob. */
@@ -92,6 +93,14 @@ test.each(['pickle4', 'protobuf', 'msgpack'] as const)('finds %s in its wrapping
   expect(show(join(head, body, '\r\n0\r\n\r\n'))).toBe(`200 ${text}`);
 });
 
+test('drops the headers of HTTP if the layer has not', () => {
+  const data = 'POST /vote HTTP/1.1\r\nHost: n2\r\n\r\naccept 3 x';
+  const sent = ['POST /vote HTTP/1.1 Host: n2 accept 3 x', 'POST /vote accept 3 x'].map((text) =>
+    sending({ text, wire: { udp: btoa(data) } }),
+  );
+  expect(readableTextsOf(sent)).toEqual(['POST /vote accept 3 x', undefined]);
+});
+
 test("reads Go's datagrams and segments, and leaves a resent one to the layer", () => {
   const data = SAMPLES.protobuf;
   const segment = sending({ wire: { connection: 1, fromDialer: true, parts: [{ data }] } });
@@ -113,6 +122,13 @@ test('names gRPC calls and their replies, from headers that refer to earlier one
       'Acceptor/Accept reply error 9 "too late"',
     ],
   );
+});
+
+test('tells the phases of gRPC apart by the fields of their messages', () => {
+  const kinds = GRPC_WRITES.map(([, data]) => kindOfFrames(Buffer.from(data, 'base64')));
+  const [call, reply] = ['data 1', 'data 1,2'];
+  expect(kinds).toEqual(['upkeep', 'upkeep', call, reply, call, reply, call, 'headers']);
+  expect(() => kindOfFrames(join([0, 0, 0, 7], '{"a":1}'))).toThrow();
 });
 
 test.each([

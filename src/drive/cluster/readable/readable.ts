@@ -1,5 +1,6 @@
 /** Decodes the binary messages of a program for its report. */
 
+import { isObject } from '../../../base/objects.js';
 import { truncateText } from '../../../base/truncate-text.js';
 import type { Envelope } from '../../../schedule/schedule.js';
 import { bytesOf, datagramOf, segmentOf } from '../../../schedule/segment.js';
@@ -44,16 +45,18 @@ export function readableTextsOf(sent: readonly Envelope[]): (string | undefined)
     if (tcp !== undefined && beginsHttp2(bytes)) callsByConnection.set(tcp.connection, new Map());
   const senders = new Map<string, Http2Sender>();
 
-  function show({ bytes, tcp }: Transfer): string | undefined {
+  function show({ bytes, tcp }: Transfer, { message }: Envelope): string | undefined {
     const calls = tcp && callsByConnection.get(tcp.connection);
-    if (tcp === undefined || calls === undefined) return showPayload(bytes);
+    if (tcp === undefined || calls === undefined)
+      return showPayload(bytes, isObject(message) ? String(message.text) : '');
     const sender = senders.get(tcp.stream) ?? new Http2Sender(calls, tcp.isFromDialer);
     senders.set(tcp.stream, sender);
     return sender.show(bytes);
   }
 
-  return transfers.map((transfer) => {
-    const text = transfer.bytes.length === 0 ? undefined : attempt(() => show(transfer));
+  return transfers.map((transfer, index) => {
+    const text =
+      transfer.bytes.length === 0 ? undefined : attempt(() => show(transfer, sent[index]!));
     return text === undefined ? undefined : toOneLine(text);
   });
 }

@@ -1,6 +1,9 @@
 /** Sorts messages into classes without knowing their protocol. A poor class only wastes steps. */
 
 import { isObject } from '../../../base/objects.js';
+import { dataOf, segmentOf } from '../../../schedule/segment.js';
+import { kindOfFrames } from '../readable/http2.js';
+import { attempt } from '../readable/values.js';
 import type { DrivenCluster } from '../run/cluster.js';
 
 /** Deep enough for an envelope around a tagged body. Deeper fields are mostly log entries. */
@@ -20,11 +23,27 @@ export function shapeOf(message: unknown): string {
   return outline(message, MAX_DEPTH);
 }
 
+const kinds = new WeakMap<object, string>();
+
 /** On sockets, `type` names what the program has written, and the other fields are mostly TCP's. */
 export const shapeIn = ({ tcpView }: Pick<DrivenCluster, 'tcpView'>, message: unknown): string =>
   tcpView !== undefined && isObject(message) && typeof message.type === 'string'
-    ? message.type
+    ? kinds.getOrInsertComputed(message, () => kindOnSockets(message, message.type as string))
     : shapeOf(message);
+
+/** In Base64, the preface of HTTP/2, or a frame of less than 16 kB. */
+const HTTP2_FRONT = /^(UFJJ|A[A-D])/;
+
+/** Of the layers, only Node's knows HTTP/2. The others take some word in the bytes for the kind. */
+function kindOnSockets(message: Readonly<Record<string, unknown>>, type: string): string {
+  const envelope = { from: '', to: '', message };
+  const segment = /^(tcp-|http2-)/.test(type) ? undefined : segmentOf(envelope);
+  const isUnread =
+    HTTP2_FRONT.test(String(segment?.parts[0]?.writes[0])) &&
+    !/^(\/|HTTP\/2 )/.test(String(message.text));
+  const kind = isUnread ? attempt(() => kindOfFrames(dataOf(envelope))) : undefined;
+  return kind === undefined ? type : `http2-${segment!.isFromDialer ? 'call' : 'reply'} ${kind}`;
+}
 
 function outline(value: unknown, depth: number): string {
   if (typeof value === 'boolean' || value === null) return String(value);
