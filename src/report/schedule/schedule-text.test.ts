@@ -104,6 +104,11 @@ describe('the text of a schedule', () => {
     expect(textOf(true)).toContain('Paxos');
   });
 
+  it('keeps the lines of a start that has logged an error', () => {
+    const start = [{ node: 'n1', printed: ['===', 'Paxos', 'java.net.BindException'] }];
+    expect(describeSteps({ nodes: 1, start, actions: [] }, marks, false).join()).toContain('Bind');
+  });
+
   describe('with silent timers', () => {
     const TICK: NodeAction = { do: 'fire', node: 'n1', timer: 'tick' };
     const ticks = (length: number) => ({

@@ -177,6 +177,27 @@ describe('the recording of a failure', () => {
     expect(text).toMatch(/! 1\. liveness check.*\n +printed: no such address/);
   });
 
+  it.each([20, 100])("shows a program's error after %i steps of a long log", async (errorStep) => {
+    let count = 0;
+    const timers = [{ id: 'tick', after: 10 }];
+    const chatty: NodeModule = {
+      capabilities: { timers: true, sockets: true },
+      createNode: ({ node }) => ({
+        start: () => ((count = 0), node === 'n1' ? { timers } : undefined),
+        propose: () => undefined,
+        deliver: () => undefined,
+        fire() {
+          globalThis.console.debug(
+            ++count === errorStep ? 'a.b.DecoderException' : 'INFO'.padEnd(999),
+          );
+          return { timers };
+        },
+      }),
+    };
+    const { text } = await record(chatty, [{ do: 'quiet', node: 'n1', steps: 50 }]);
+    expect(text).toMatch(/more lines with --verbose\)\n +printed: a\.b\.DecoderException/);
+  });
+
   it('shows the last message of a cluster that then only idles', async () => {
     let hasSent = false;
     const idleNodes = hastyNodes({

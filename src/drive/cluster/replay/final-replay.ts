@@ -3,6 +3,7 @@
  * program's lines. It uses new processes after the verdict is decided, and so cannot change that.
  */
 
+import { findErrorLine } from '../../../base/error-lines.js';
 import { isSameJson } from '../../../base/objects.js';
 import {
   type Envelope,
@@ -51,6 +52,7 @@ const MAX_RECORDED_CHARS = 4_000_000;
 const MAX_REPLAY_MS = 10_000;
 /** Enough for a failed liveness check to show what the nodes make of its first request. */
 const RECORDED_CHECK_STEPS = 60;
+const MAX_CHECK_LINES = 200;
 /** Enough for a busy cluster to repeat itself. */
 const WATCHED_STALL_STEPS = 500;
 
@@ -159,6 +161,9 @@ class FinalReplay {
   private recordedChars = 0;
   private isInCheck = false;
   private readonly checkSteps: CheckStep[] = [];
+  /** What a program prints in the check's first steps, and in the first step with an error. */
+  private readonly checkLines: string[] = [];
+  private keepsAllLines = true;
 
   constructor(
     private readonly hosts: NodeHosts,
@@ -214,9 +219,10 @@ class FinalReplay {
       this.isInCheck = true;
       const phase = harness.livenessPhaseAt(next.node, cluster, RECORDED_CHECK_STEPS);
       await runLivenessPhase(cluster, { ...phase, ...next });
+      this.keepsAllLines = false;
+      if (this.isProgram) await this.watchStall(harness, cluster, next);
       this.latestEffects = {};
       await this.observe(null);
-      if (this.isProgram) await this.watchStall(harness, cluster, next);
     }
     const recorded = [...start, ...steps].map((step, index) => ({
       ...step,
@@ -261,10 +267,17 @@ class FinalReplay {
         const { out = [], lines = [] } = this.latestEffects;
         if (this.isInCheck)
           this.checkSteps.push({ node, out, lines, ...('timer' in body && { timer: body.timer }) });
+        if (this.isInCheck && this.isProgram) await this.takeCheckLines();
         return answer;
       },
     };
     return new ClusterHarness(hosts, this.setup.disks, CLUSTER_DEFAULTS, { followsSavedRun: true });
+  }
+
+  private async takeCheckLines(): Promise<void> {
+    const [kept, lines] = [this.checkLines, await this.printed.take()];
+    const isFirstError = findErrorLine(lines) >= 0 && findErrorLine(kept) < 0;
+    if (isFirstError || (this.keepsAllLines && kept.length < MAX_CHECK_LINES)) kept.push(...lines);
   }
 
   private get isProgram(): boolean {
@@ -285,7 +298,9 @@ class FinalReplay {
     const hasState = this.setup.asksForState && (caps.state === true || caps.display === true);
     const answer =
       hasState && node !== null ? await this.hosts.callNode(node, { command: 'state' }) : {};
-    const printed = (await this.printed.take()).filter((line) => !knownLines.includes(line));
+    const printed = [...this.checkLines, ...(await this.printed.take())].filter(
+      (line) => !knownLines.includes(line),
+    );
     const observation = {
       ...(printed.length > 0 && { printed }),
       ...('state' in answer && { state: answer.state }),
