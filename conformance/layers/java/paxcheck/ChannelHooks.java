@@ -59,6 +59,11 @@ public final class ChannelHooks {
     Runner.current.statics.weaklyHeld.add(client);
   }
 
+  @Follows("java.lang.System.getLogger")
+  public static System.Logger withHttpServerLog(System.Logger logger, String name) {
+    return name.equals(HttpServerLog.NAME) ? new HttpServerLog() : logger;
+  }
+
   /** A shaded copy of Netty puts its own package before the names of its properties. */
   @Follows("java.lang.System.getProperty")
   public static String withNettyDefault(String value, String name) {

@@ -45,7 +45,8 @@ final class Faults {
     if (!has("short") || !(stream instanceof Connection)) {
       return size;
     }
-    long room = (ownRoom > 0 ? ownRoom : Json.number(wanted, "short")) - stream.countUnacknowledged();
+    long room =
+        (ownRoom > 0 ? ownRoom : Json.number(wanted, "short")) - stream.countUnacknowledged();
     if (size <= room || !shortenedStreams.add(stream)) {
       return size;
     }

@@ -66,6 +66,7 @@ public final class Node {
     runner.launch(
         () -> {
           runner.threads.running.isRequest = isRequest;
+          runner.threads.running.cause = Cause.NONE;
           action.run();
         },
         false);

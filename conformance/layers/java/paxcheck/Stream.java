@@ -5,7 +5,7 @@ import java.net.SocketException;
 
 /** One end of a TCP connection, as its program sees it. A subclass carries what it writes. */
 abstract class Stream {
-  // How a sender ends. Java shuts down before it closes, so unread bytes cause no abort.
+  // How a sender ends. A Socket shuts down before it closes, so unread bytes cause no abort.
   static final String OPEN = "";
   static final String SHUTDOWN = "shutdown";
   static final String CLOSE = "close";
