@@ -34,6 +34,8 @@ export abstract class LoneProgram {
   readonly lines: [text: string, ...stack: string[]][] = [];
   /** Where each timer that has fired was set. */
   readonly timerLines: string[] = [];
+  /** Each step of a message or a timer asks for these. */
+  faults: object | undefined;
   loses: (message: Message) => boolean = () => false;
   protected abstract readonly probe: Probe | Promise<Probe>;
   private runCount = 0;
@@ -116,14 +118,16 @@ export abstract class LoneProgram {
     if (command !== undefined) take(await node.ask(command, fields));
     for (let count = 0; count < MAX_INPUTS; count++) {
       if (inFlight.length > 0) {
-        take(await node.ask('deliver', { from: 'n1', message: inFlight.shift() }));
+        take(
+          await node.ask('deliver', { from: 'n1', message: inFlight.shift(), faults: this.faults }),
+        );
         continue;
       }
       const [timer, dueMs] = [...node.timers].sort((a, b) => a[1] - b[1])[0] ?? ['', Infinity];
       node.nowMs = Math.min(dueMs, endMs);
       if (dueMs > endMs) return probe.stderr.slice(printedLength).split('\n').slice(0, -1);
       node.timers.delete(timer);
-      take(await node.ask('fire', { timer }));
+      take(await node.ask('fire', { timer, faults: this.faults }));
     }
     throw new Error(`The node has not come to rest after ${MAX_INPUTS} inputs.`);
   }

@@ -8,6 +8,7 @@ import { storedScheduleFile } from '../../../src/testing/stored-schedule.js';
 import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 import { type DriveProgram, canDrive, flatten, prepareProgram } from './drive-program.js';
 import {
+  LOOP_REPORTS,
   MACHINE_FIXES,
   MACHINE_PROGRAMS,
   MACHINE_REPORTS,
@@ -36,7 +37,10 @@ const PROGRAMS = [
       REPORTS[`${name} ${bug}`] ?? (name.endsWith('_store') ? WRONG_ANSWER : DISAGREEMENT),
     ]),
   })),
-  ...MACHINE_PROGRAMS.map((name) => ({ name, bugs: Object.entries(MACHINE_REPORTS) })),
+  ...MACHINE_PROGRAMS.map((name) => ({
+    name,
+    bugs: Object.entries({ ...MACHINE_REPORTS, ...(name === 'java_loop' && LOOP_REPORTS) }),
+  })),
 ];
 
 /** A replay tries no milder fault, so it cannot tell a refused connection from a lost message. */

@@ -27,11 +27,12 @@ export type ProgramName = keyof typeof PLANTED_BUGS;
 
 export const PROGRAM_NAMES = Object.keys(PLANTED_BUGS) as readonly ProgramName[];
 
-/** One program in each language, whose bugs only a fault of a real machine shows. */
+/** One program in each language, and in Java another on a selector, whose bugs only a fault of a real machine shows. */
 export const MACHINE_PROGRAMS = [
   'py_machine',
   'go_machine',
   'java_machine',
+  'java_loop',
   'node_machine',
   'c_machine',
   'rust_machine',
@@ -50,14 +51,22 @@ export const MACHINE_REPORTS = {
   'failed-send': /^UNSAFE/,
 };
 
+/** Only a program whose writes do not block can have these. */
+export const LOOP_REPORTS = {
+  'short-write': /^FAILED.*had a write that took only part of its bytes at LoopLink\.java:\d+/,
+};
+
 /** The fix that each of those bugs must get, and that no other bug may. */
-export const MACHINE_FIXES: Readonly<Record<keyof typeof MACHINE_REPORTS, string>> = {
+export const MACHINE_FIXES: Readonly<
+  Record<keyof typeof MACHINE_REPORTS | keyof typeof LOOP_REPORTS, string>
+> = {
   'no-sync': 'sync the file that it wrote',
   'no-folder-sync': 'sync the file that it wrote',
   'in-place': 'Write the new state to a temporary file',
   'no-lock': 'Hold one lock',
   'shared-slot': 'Let them take turns',
   'one-read': 'Mark where each message ends',
+  'short-write': 'write the rest once the socket is writable',
   'failed-send': 'Treat it like a lost message',
 };
 
@@ -69,7 +78,7 @@ export const MACHINE_BUGS = Object.keys(MACHINE_REPORTS).filter((bug) => bug !==
  * failure with a power failure, so it gets as few runs as will do.
  */
 export const runsToFind = (bug: string): number[] =>
-  ['no-sync', 'no-folder-sync', 'one-read'].includes(bug) ? [15, 50, 150] : [600];
+  ['no-sync', 'no-folder-sync', 'one-read', 'short-write'].includes(bug) ? [15, 50, 150] : [600];
 
 type Language = 'python' | 'go' | 'java' | 'node' | 'c' | 'rust';
 
@@ -90,6 +99,7 @@ export function placeProgram(name: ProgramName | MachineProgramName, folder: str
   const own = (...path: string[]): string => join(import.meta.dirname, ...path);
   const sources = name.replace('_', '-');
   if (name === 'node_machine') return own('node/subjects', sources, 'adapter.mjs');
+  if (name === 'java_loop') return own('java/subjects/java-machine/LoopAdapter.java');
   if (languageOf(name) === 'python') return own('python/adapters', `${name}.py`);
   if (languageOf(name) === 'java') return own('java/subjects', sources, 'Adapter.java');
   const build = NATIVE_BUILDS[languageOf(name)];

@@ -25,7 +25,8 @@ describe('the search', { timeout: 1_800_000 }, () => {
     const report = flatten(prepareProgram(name)('', '--random-runs=150'));
     expect(report).toMatch(/^CONFORMS .*150 simulated.* Progress: a request completed/);
     expect(report).toContain(
-      'also met kills between file operations, power failures, overlapping requests, joined reads, refused connections and paused threads',
+      'also met kills between file operations, power failures, overlapping requests, joined reads, ' +
+        `${name === 'java_loop' ? 'short writes, ' : ''}refused connections and paused threads`,
     );
   });
 

@@ -27,7 +27,19 @@ const PORT = 8000;
 const REAL_LIMIT_MS = 60_000;
 
 const IMPORTS = [
-  ...['io', 'net', 'nio.file', 'rmi', 'rmi.registry', 'rmi.server', 'time', 'util'],
+  ...[
+    'io',
+    'net',
+    'net.http',
+    'nio',
+    'nio.channels',
+    'nio.file',
+    'rmi',
+    'rmi.registry',
+    'rmi.server',
+    'time',
+    'util',
+  ],
   ...['concurrent', 'concurrent.atomic', 'concurrent.locks', 'logging', 'stream'].map(
     (name) => `util.${name}`,
   ),

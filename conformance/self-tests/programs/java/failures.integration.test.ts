@@ -17,6 +17,7 @@ const calling = (body: string, value = 'null'): Case => ({
 });
 
 const TIME_OUT = 'new CountDownLatch(1).await(1, TimeUnit.SECONDS);';
+const SELECT = 'Selector.open().select(10);';
 const REFUSED = 'attempt(() -> new Socket("localhost", port));';
 
 /** `main` runs for a request. `inThread` leaves that. */
@@ -114,6 +115,12 @@ const BLAMED: [string, Case, RegExp][] = [
     { main: `${TIME_OUT} Runtime.getRuntime().halt(134);` },
     /^the program exits with status 134.*\n {2}at Case\d+.main/,
   ],
+  [
+    'an error after an idle selection',
+    { main: `${SELECT} throw new IOException("bad state");` },
+    /bad state/,
+  ],
+  ['a timeout that never happened', { main: 'throw new IOException("timed out");' }, /timed out/],
 ];
 
 const SPARED: Record<string, Case> = {
@@ -163,6 +170,9 @@ const SPARED: Record<string, Case> = {
   },
   'a timeout': { main: 'new CompletableFuture<>().get(1, TimeUnit.SECONDS);' },
   'a registry that has not started': { main: 'Naming.lookup("//localhost:" + port + "/peer");' },
+  'a timeout that an event loop has noticed': {
+    main: `${SELECT} throw new IOException("timed out");`,
+  },
   "a peer's own lost call": calling('throw new RemoteException();'),
   'an exception that a future keeps': {
     main: 'Executors.newCachedThreadPool().submit(() -> Integer.parseInt("x"));',
@@ -173,15 +183,21 @@ const SPARED: Record<string, Case> = {
 };
 
 const LIMITS: [string, Case, RegExp][] = [
-  ['a selector', { main: 'java.nio.channels.Selector.open();' }, /NIO.*--template cluster/],
-  ['a channel', { main: 'java.nio.channels.ServerSocketChannel.open();' }, /NIO/],
   [
     'an asynchronous channel',
-    { main: 'java.nio.channels.AsynchronousSocketChannel.open();' },
-    /NIO/,
+    { main: 'AsynchronousSocketChannel.open();' },
+    /asynchronous channels/,
   ],
-  ['HttpServer', { main: 'com.sun.net.httpserver.HttpServer.create();' }, /NIO/],
-  ['HttpClient', { main: 'java.net.http.HttpClient.newHttpClient();' }, /NIO/],
+  ['a Unix socket', { main: 'SocketChannel.open(StandardProtocolFamily.UNIX);' }, /Use TCP/],
+  [
+    'TLS on a channel',
+    {
+      main: `var server = new ServerSocket(port);
+        var request = HttpRequest.newBuilder(URI.create("https://localhost:" + port)).build();
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());`,
+    },
+    /TLS\. Turn it off/,
+  ],
   [
     'a subprocess, even if the program catches the error',
     {

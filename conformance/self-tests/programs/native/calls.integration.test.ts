@@ -176,6 +176,22 @@ describe.runIf(canRunNative)('a native program', () => {
     expect(await listOperations(work)).toMatchObject([{ do: 'write', data: btoa('a') }]);
   });
 
+  test.each([
+    ['MSG_DONTWAIT', 16_384, ['10000', '6384', '1', '10000']],
+    ['MSG_DONTWAIT', 10_000, ['10000', 'EAGAIN', '1', '10000']],
+    ['0', 16_384, ['10000', '10000', '0', '10000']],
+  ])('writes with %s into a send buffer of %i', async (flag, short, counts) => {
+    const body = `${CONNECTED} static char many[10000];
+      int epoll = epoll_create1(0); struct epoll_event event = {EPOLLOUT | EPOLLET};
+      epoll_ctl(epoll, EPOLL_CTL_ADD, client, &event); sleep(60); epoll_wait(epoll, &event, 1, 0);
+      for (int round = 0; round < 2; round++) SHOW(send(client, many, 10000, ${flag}));
+      SHOW(epoll_wait(epoll, &event, 1, 0)); SHOW(send(client, many, 10000, ${flag})); pause();`;
+    const program = new LoneNative(inC(body));
+    await program.start();
+    program.faults = { short };
+    expect(await program.wait(60_000)).toEqual(counts);
+  });
+
   test('finds the name of an address', async () => {
     const body = `struct addrinfo *found; char name[64];
       getaddrinfo("peer", nullptr, &(struct addrinfo){.ai_family = AF_INET}, &found);

@@ -77,6 +77,16 @@ const java: Language = {
   },
 };
 
+export const JAVA_CHANNELS: Language = {
+  ...java,
+  name: "Java's channels",
+  async build(folder) {
+    const { real, simulated } = await java.build(folder);
+    const prefix = ['env', 'PROBE_SELECTS=true'];
+    return { real: [...prefix, ...real], simulated: [...prefix, ...simulated] };
+  },
+};
+
 export const LANGUAGES: readonly Language[] = [python, go, java, native];
 
 export const scenariosFor = (

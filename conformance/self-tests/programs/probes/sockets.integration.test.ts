@@ -5,13 +5,14 @@ import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { type Difference, NO_ANSWER, play } from './cluster.js';
-import { LANGUAGES, scenariosFor } from './languages.js';
+import { JAVA_CHANNELS, LANGUAGES, scenariosFor } from './languages.js';
 import { type HeldPort, holdFreePort } from './ports.js';
 import { playOnRealSockets } from './real-cluster.js';
 import { OF_LANGUAGE, STREAMS, TRANSFERS, UDP, UDP_OF_LANGUAGE } from './scenarios.js';
 import { Adapter, type Faults, SimulatedCluster } from './simulated-cluster.js';
 
 const RANDOM_SCHEDULES = 4;
+const PROBED = [...LANGUAGES, JAVA_CHANNELS];
 
 /** Whether the step failed visibly, after receiving nothing but the start of the expected data. */
 function isFailure({ step, seen }: Difference): boolean {
@@ -41,7 +42,7 @@ function randomFaults(seed: number): Faults {
 }
 
 // The scenarios state what Linux does. Other systems differ in details, such as an error's code.
-describe.skipIf(process.platform !== 'linux').each(LANGUAGES)('sockets in $name', (language) => {
+describe.skipIf(process.platform !== 'linux').each(PROBED)('sockets in $name', (language) => {
   describe.skipIf(!language.isInstalled)('real and simulated', () => {
     const folder = temporaryFolder();
     let realCommand: string[];

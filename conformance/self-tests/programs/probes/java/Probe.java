@@ -25,6 +25,7 @@ public class Probe {
       Map.ofEntries(
           Map.entry("already in use", "in use"),
           Map.entry(" closed", "closed"),
+          Map.entry("ClosedChannel", "closed"),
           Map.entry("refused", "refused"),
           Map.entry("reset", "reset"),
           Map.entry("Broken pipe", "broken pipe"),
@@ -40,20 +41,21 @@ public class Probe {
           Map.entry("NotEmpty", "not empty"),
           Map.entry("Invalid argument", "invalid"));
 
-  private final InetSocketAddress own;
-  private final InetSocketAddress peer;
-  private final List<ServerSocket> listeners = new ArrayList<>();
-  private final List<Closeable> sockets = new ArrayList<>();
-  private SocketAddress sender;
+  final InetSocketAddress own;
+  final InetSocketAddress peer;
+  final List<ServerSocket> listeners = new ArrayList<>();
+  final List<Closeable> sockets = new ArrayList<>();
+  SocketAddress sender;
 
-  private Probe(String[] ports) {
+  Probe(String[] ports) {
     own = new InetSocketAddress("127.0.0.1", Integer.parseInt(ports[0]));
     peer = new InetSocketAddress("127.0.0.1", Integer.parseInt(ports[1]));
     sender = peer;
   }
 
   public static void main(String[] ports) throws Exception {
-    var probe = new Probe(ports);
+    var probe =
+        System.getenv("PROBE_SELECTS") == null ? new Probe(ports) : new SelectingProbe(ports);
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       String[] words = (line + "  ").split(" ", -1);
@@ -94,8 +96,11 @@ public class Probe {
       }
       case "recv" -> receive(number(argument));
       case "recv_pattern" -> {
-        byte[] data = stream().getInputStream().readNBytes(number(argument));
-        yield new String(data, ISO_8859_1).equals(pattern(number(argument))) ? "ok" : "damaged";
+        var text = new StringBuilder();
+        for (String part = ""; text.length() < number(argument) && !part.equals("eof"); ) {
+          text.append(part = receive(number(argument) - text.length()));
+        }
+        yield text.toString().equals(pattern(number(argument))) ? "ok" : "damaged";
       }
       case "drain" -> drain();
       case "ports" -> nameOf(stream().getLocalPort()) + " to " + nameOf(stream().getPort());
@@ -110,12 +115,9 @@ public class Probe {
     switch (operation) {
       case "swap" -> Collections.reverse(sockets);
       case "exit" -> System.exit(0);
-      case "listen" -> listeners.add(new ServerSocket(own.getPort(), 0, own.getAddress()));
+      case "listen" -> listeners.add(listen());
       case "unlisten" -> listeners.removeLast().close();
-      case "accept" -> {
-        listeners.getLast().setSoTimeout(number(argument));
-        sockets.add(listeners.getLast().accept());
-      }
+      case "accept" -> sockets.add(accept(number(argument)));
       case "connect" -> connect(argument.equals("self") ? own : peer, 0);
       case "connect_within" -> connect(peer, number(argument));
       case "connect_until_error" -> {
@@ -150,7 +152,16 @@ public class Probe {
     return true;
   }
 
-  private Socket stream() {
+  ServerSocket listen() throws IOException {
+    return new ServerSocket(own.getPort(), 0, own.getAddress());
+  }
+
+  Socket accept(int limitMs) throws IOException {
+    listeners.getLast().setSoTimeout(limitMs);
+    return listeners.getLast().accept();
+  }
+
+  Socket stream() {
     return (Socket) sockets.getLast();
   }
 
@@ -158,13 +169,13 @@ public class Probe {
     return port == own.getPort() ? "own" : port == peer.getPort() ? "peer" : "other";
   }
 
-  private void connect(InetSocketAddress target, int limitMs) throws IOException {
+  void connect(InetSocketAddress target, int limitMs) throws IOException {
     var socket = new Socket();
     socket.connect(target, limitMs);
     sockets.add(socket);
   }
 
-  private void openDatagrams(String kind) throws IOException {
+  void openDatagrams(String kind) throws IOException {
     var socket = new DatagramSocket(kind.equals("bound") ? own.getPort() : 0, own.getAddress());
     if (kind.equals("connected")) {
       socket.connect(peer);
@@ -181,7 +192,7 @@ public class Probe {
   }
 
   /** A datagram goes to the sender of the latest one, or else to the peer. */
-  private void send(String text) throws IOException {
+  void send(String text) throws IOException {
     byte[] data = text.getBytes(ISO_8859_1);
     if (sockets.getLast() instanceof DatagramSocket socket) {
       socket.send(new DatagramPacket(data, data.length, sender));
@@ -190,7 +201,7 @@ public class Probe {
     }
   }
 
-  private String receive(int size) throws IOException {
+  String receive(int size) throws IOException {
     byte[] data = new byte[size];
     if (sockets.getLast() instanceof DatagramSocket socket) {
       var packet = new DatagramPacket(data, size);

@@ -9,14 +9,17 @@ import java.util.concurrent.*;
 
 /**
  * A replicated log on TCP, with one Paxos instance for each slot, a connection for each call and a
- * thread for each connection. The README of py-machine lists the values of BUG.
+ * thread for each connection. With the property `loop`, one selector does all their reads and
+ * writes. The README of py-machine lists the values of BUG.
  */
 public class LogNode {
-  private static final String BUG = Objects.toString(System.getenv("BUG"), "");
+  static final String BUG = Objects.toString(System.getenv("BUG"), "");
+  static final int TIMEOUT_MILLIS = 1000;
+
+  private static final boolean HAS_LOOP = Boolean.getBoolean("loop");
   private static final int FIRST_PORT = 8100;
   private static final Path STATE_FILE = Path.of("state.txt");
   private static final int MAX_FAILURES = 2;
-  private static final int TIMEOUT_MILLIS = 1000;
   private static final String NO_VALUE = "-";
 
   /** A promise has the ballot and value of its sender's vote, and a refusal its promise. */
@@ -45,11 +48,21 @@ public class LogNode {
     final Map<Integer, Message> votes = new TreeMap<>();
   }
 
-  private static class Link implements Closeable {
+  interface Link extends Closeable {
+    static Link to(int peer) throws IOException {
+      return HAS_LOOP ? LoopLink.to(addressOf(peer)) : SocketLink.to(peer);
+    }
+
+    Message read() throws IOException;
+
+    void write(Message message) throws IOException;
+  }
+
+  private static class SocketLink implements Link {
     private final Socket socket;
     private final BufferedReader lines;
 
-    Link(Socket socket) throws IOException {
+    SocketLink(Socket socket) throws IOException {
       this.socket = socket;
       lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }
@@ -57,11 +70,12 @@ public class LogNode {
     static Link to(int peer) throws IOException {
       var socket = new Socket();
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      socket.connect(new InetSocketAddress("127.0.0.1", FIRST_PORT + peer), TIMEOUT_MILLIS);
-      return new Link(socket);
+      socket.connect(addressOf(peer), TIMEOUT_MILLIS);
+      return new SocketLink(socket);
     }
 
-    Message read() throws IOException {
+    @Override
+    public Message read() throws IOException {
       String text = BUG.equals("one-read") ? readOnce() : lines.readLine();
       if (text == null) {
         throw new EOFException();
@@ -75,7 +89,8 @@ public class LogNode {
       return count < 0 ? null : new String(data, 0, count, UTF_8);
     }
 
-    void write(Message message) throws IOException {
+    @Override
+    public void write(Message message) throws IOException {
       socket.getOutputStream().write(message.toLine().getBytes(UTF_8));
     }
 
@@ -103,12 +118,19 @@ public class LogNode {
 
   public static void main(String[] args) throws IOException {
     var node = new LogNode(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
+    if (HAS_LOOP) {
+      LoopLink.loop(addressOf(node.id), link -> new Thread(() -> node.serve(link)).start());
+    }
     try (var server = new ServerSocket(FIRST_PORT + node.id, 0, InetAddress.getLoopbackAddress())) {
       while (true) {
-        Socket socket = server.accept();
-        new Thread(() -> node.serve(socket)).start();
+        var link = new SocketLink(server.accept());
+        new Thread(() -> node.serve(link)).start();
       }
     }
+  }
+
+  private static InetSocketAddress addressOf(int node) {
+    return new InetSocketAddress("127.0.0.1", FIRST_PORT + node);
   }
 
   private static Object unless(String bug, Object lock) {
@@ -163,8 +185,8 @@ public class LogNode {
     }
   }
 
-  private void serve(Socket socket) {
-    try (var link = new Link(socket)) {
+  private void serve(Link link) {
+    try (link) {
       Message message = link.read();
       for (; message.type.equals("chosen"); message = link.read()) {
         log.put(message.slot, message.value);
