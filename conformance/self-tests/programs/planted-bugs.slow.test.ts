@@ -43,8 +43,12 @@ const PROGRAMS = [
   })),
 ];
 
-/** A replay tries no milder fault, so it cannot tell a refused connection from a lost message. */
-const { 'failed-send': _, ...REPLAY_FIXES }: Readonly<Record<string, string>> = MACHINE_FIXES;
+/** A replay tries no milder fault, so it cannot tell whether these have done damage. */
+const UNCONFIRMED_BUGS = ['failed-send', 'short-write'];
+
+const REPLAY_FIXES = Object.fromEntries(
+  Object.entries(MACHINE_FIXES).filter(([bug]) => !UNCONFIRMED_BUGS.includes(bug)),
+);
 
 const listFixesIn = (report: string): string[] =>
   [...new Set(Object.values(MACHINE_FIXES))].filter((fix) => report.includes(fix));

@@ -5,6 +5,8 @@ import { describe, expect, test } from 'vitest';
 import { canDrive, flatten, prepareProgram } from './drive-program.js';
 import {
   type MachineProgramName,
+  LOOP_REPORTS,
+  MACHINE_FIXES,
   MACHINE_PROGRAMS,
   MACHINE_REPORTS,
   runsToFind,
@@ -42,6 +44,12 @@ describe('the search', { timeout: 1_800_000 }, () => {
       expect([1, 2].some((seed) => runsToFind(bug).some((runs) => finds(seed, runs)))).toBe(true);
     },
   );
+
+  test.runIf(canDrive('java_loop'))('finds an ignored short write, and prescribes its fix', () => {
+    const report = flatten(prepareProgram('java_loop')('short-write', '--random-runs=15'));
+    expect(report).toMatch(LOOP_REPORTS['short-write']);
+    expect(report).toContain(MACHINE_FIXES['short-write']);
+  });
 
   test.runIf(canDrive('go_store'))('passes a store, and speaks only of its requests', () => {
     const { status, stdout } = prepareProgram('go_store')('', '--random-runs=40');
