@@ -21,6 +21,9 @@ final class Connection extends Stream {
   final boolean isDialer;
   boolean needsAnswer;
 
+  /** The peer then takes all later writes for regrouped, since their bounds may be wrong. */
+  boolean hasHadShortWrite;
+
   private final Runner runner;
   private final List<byte[]> unsent = new ArrayList<>();
 
@@ -176,12 +179,16 @@ final class Connection extends Stream {
     if (headerPart != null) {
       wire.put("header", headerPart);
     }
+    if (hasHadShortWrite) {
+      wire.put("short", true);
+    }
     runner.host.send(peer, label, wire);
     runner.tcp.watched.add(this);
   }
 
   void receiveParts(Map<String, Object> wire) {
     retryCount = 0;
+    inbox.isRegrouping |= wire.containsKey("short");
     for (; acknowledgedCount < Json.number(wire, "ack"); acknowledgedCount++) {
       unacknowledged.removeFirst();
     }

@@ -42,7 +42,7 @@ final class Faults {
 
   /** Returns how many bytes a write takes that does not block. `ownRoom` is SO_SNDBUF, or 0. */
   int shorten(int size, Stream stream, int ownRoom) {
-    if (!has("short") || !(stream instanceof Connection)) {
+    if (!has("short") || !(stream instanceof Connection connection)) {
       return size;
     }
     long room =
@@ -50,6 +50,7 @@ final class Faults {
     if (size <= room || !shortenedStreams.add(stream)) {
       return size;
     }
+    connection.hasHadShortWrite = true;
     meet("short", CallStack.findOwnLine());
     return (int) Math.max(0, room);
   }

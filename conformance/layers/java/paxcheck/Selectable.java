@@ -1,10 +1,12 @@
 package paxcheck;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.Channel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.IllegalBlockingModeException;
 import java.util.function.BooleanSupplier;
 
 /** What all simulated channels share. Each must extend another class of the JDK. */
@@ -22,10 +24,14 @@ interface Selectable extends Channel {
 
   /** Returns whether an operation can go on. In blocking mode, it waits for that. */
   default boolean await(BooleanSupplier isReady, String kind) throws IOException {
+    return await(isReady, 0, kind);
+  }
+
+  private boolean await(BooleanSupplier isReady, int limitMs, String kind) throws IOException {
     requireOpen();
     if (isBlocking()) {
       Runner runner = Runner.current;
-      runner.threads.await(() -> !isOpen() || isReady.getAsBoolean(), 0, kind, true);
+      runner.threads.await(() -> !isOpen() || isReady.getAsBoolean(), limitMs, kind, true);
       boolean isInterrupted = Thread.currentThread().isInterrupted();
       if (isInterrupted || !isOpen()) {
         runner.failures.mayHaveLostCall = true;
@@ -34,6 +40,16 @@ interface Selectable extends Channel {
       }
     }
     return isReady.getAsBoolean();
+  }
+
+  /** Waits for a call of the channel's `socket()`, which has a timeout. */
+  default void awaitAsSocket(BooleanSupplier isReady, int limitMs, String kind) throws IOException {
+    if (!isBlocking()) {
+      throw new IllegalBlockingModeException();
+    }
+    if (!await(isReady, limitMs, kind)) {
+      throw new SocketTimeoutException("Timed out");
+    }
   }
 
   default long readFrom(Inbox inbox, Buffers into) throws IOException {

@@ -59,6 +59,13 @@ const DEFINED: Record<string, string> = {
     print(selector.select(), server.isOpen());
     attempt(() -> client.read(room));
     print(Thread.interrupted(), client.isOpen());`,
+  "an interrupt ends the waits of a channel's socket, and a write": `${CONNECT}
+    for (Body wait : List.<Body>of(
+        () -> listener.socket().accept(), () -> server.socket().getInputStream().read(), () -> client.write(room))) {
+      Thread.currentThread().interrupt();
+      attempt(wait);
+    }
+    print(Thread.interrupted(), listener.isOpen(), server.isOpen(), client.isOpen());`,
   'a close ends a read in another thread': `${CONNECT}
     spawn(() -> { pause(100); client.close(); });
     attempt(() -> client.read(room));
@@ -74,10 +81,10 @@ const DEFINED: Record<string, string> = {
   'a refused connection closes its channel': `
     var channel = SocketChannel.open();
     var selector = Selector.open();
-    channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT);
+    channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT | SelectionKey.OP_READ);
     attempt(() -> {
       channel.connect(new InetSocketAddress(LOOPBACK, port));
-      selector.select();
+      print(selector.select(), channel.keyFor(selector).readyOps());
       channel.finishConnect();
     });
     print(channel.isOpen());`,
@@ -135,8 +142,21 @@ const WRITES = caseOf(`${CONNECT}
     try { return client.write(data); } catch (IOException error) { return -1; }
   }).toList());`);
 
+const SENDS_OBJECTS = caseOf(`${CONNECT}
+  client.configureBlocking(false);
+  var bytes = new ByteArrayOutputStream();
+  try (var out = new ObjectOutputStream(bytes)) { out.writeObject(new byte[20_000]); out.writeObject("x"); }
+  spawn(() -> {
+    var in = new ObjectInputStream(server.socket().getInputStream());
+    for (int count = 0; count < 2; count++) { in.readObject(); print("read"); }
+  });
+  new CountDownLatch(1).await(60, TimeUnit.SECONDS);
+  var data = ByteBuffer.wrap(bytes.toByteArray());
+  do client.write(data); while (data.hasRemaining() && args[1].equals("careful"));
+  client.write(ByteBuffer.allocate(9999));`);
+
 describe.skipIf(!canRunJava)('channels', () => {
-  const others = [MULTICAST, DRAWS, THROWS, CLIENT, PEER, WRITES];
+  const others = [MULTICAST, DRAWS, THROWS, CLIENT, PEER, WRITES, SENDS_OBJECTS];
   const cases = new Cases([...DEFINED_CASES.map(([, each]) => each), ...others]);
   const run = async (each: Case): Promise<string[]> => (await cases.start(each)).runMain();
 
@@ -192,5 +212,16 @@ describe.skipIf(!canRunJava)('channels', () => {
     await node.runMain(1000, [kind, size]);
     node.faults = { short: 16_384 };
     expect(await node.wait(60_000)).toEqual([`[${counts.join(', ')}]`]);
+  });
+
+  test.each([
+    ['careful', []],
+    ['careless', [expect.stringContaining('StreamCorruptedException')]],
+  ])('a timeout excuses no stream that a %s writer has cut', async (kind, errors) => {
+    const node = await cases.start(SENDS_OBJECTS);
+    await node.runMain(1000, [kind]);
+    node.faults = { short: 16_384 };
+    expect(await node.wait(60_000)).toContain('read');
+    expect(node.uncaught.take()).toEqual(errors);
   });
 });
