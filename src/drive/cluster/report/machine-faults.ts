@@ -97,6 +97,8 @@ function causeOf(
 ): Cause | undefined {
   if (fault === 'overlap') return sharesBallot(actions, steps, index) ? fault : undefined;
   if (fault !== 'join' && fault !== 'split') return damage;
+  // A short write may have corrupted the stream before any read.
+  if (steps.some(({ met = [] }) => met.some((each) => each.fault === 'short'))) return undefined;
   // Only the program knows its frames, so a cut one shows in what the program does with it.
   return rule === ASSERTION && index === steps.length - 1 ? fault : undefined;
 }

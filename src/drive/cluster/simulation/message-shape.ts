@@ -23,12 +23,10 @@ export function shapeOf(message: unknown): string {
   return outline(message, MAX_DEPTH);
 }
 
-const kinds = new WeakMap<object, string>();
-
 /** On sockets, `type` names what the program has written, and the other fields are mostly TCP's. */
 export const shapeIn = ({ tcpView }: Pick<DrivenCluster, 'tcpView'>, message: unknown): string =>
   tcpView !== undefined && isObject(message) && typeof message.type === 'string'
-    ? kinds.getOrInsertComputed(message, () => kindOnSockets(message, message.type as string))
+    ? kindOnSockets(message, message.type)
     : shapeOf(message);
 
 /** In Base64, the preface of HTTP/2, or a frame of less than 16 kB. */
