@@ -61,6 +61,7 @@ export function kindOfFrames(bytes: Buffer): string {
   const fresh = beginsHttp2(bytes) ? bytes.subarray(PREFACE.length) : bytes;
   const frames = new Reader(fresh).all(takeFrame);
   ensure(frames.every(({ kind }) => kind !== 'frame' && kind !== 'push'));
+  ensure(frames.every(({ kind, stream }) => kind !== 'data' || stream > 0));
   const data = frames.find(({ kind, content }) => kind === 'data' && content.length > 0)?.content;
   if (data === undefined)
     return frames.some(({ kind }) => kind === 'headers') ? 'headers' : 'upkeep';
