@@ -233,10 +233,10 @@ final class Failures {
 
   private boolean isLostCall(Throwable error) {
     return switch (error) {
-      case Throwable _ when isUnanswered(error) -> true;
-      case Throwable _ when ownErrors.contains(error) -> false;
       case FileNotFoundException _, FileSystemException _, NotSerializableException _ -> false;
       case MarshalException _, ServerError _ -> false;
+      case Throwable _ when isUnanswered(error) -> true;
+      case Throwable _ when ownErrors.contains(error) -> false;
       // A peer whose own call is lost may reply with an error.
       case RemoteException _, NotBoundException _, InterruptedException _ ->
           !runner.host.isAtFirstStart();

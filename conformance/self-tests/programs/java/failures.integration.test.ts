@@ -120,6 +120,11 @@ const BLAMED: [string, Case, RegExp][] = [
     { main: `${SELECT} throw new IOException("bad state");` },
     /bad state/,
   ],
+  [
+    'a missing file with a timeout in its name',
+    { main: `${SELECT} new FileReader("timeout");` },
+    /FileNotFound/,
+  ],
   ['a timeout that never happened', { main: 'throw new IOException("timed out");' }, /timed out/],
 ];
 
@@ -172,6 +177,14 @@ const SPARED: Record<string, Case> = {
   'a registry that has not started': { main: 'Naming.lookup("//localhost:" + port + "/peer");' },
   'a timeout that an event loop has noticed': {
     main: `${SELECT} throw new IOException("timed out");`,
+  },
+  'a step that loads classes for longer than the watchdog waits': {
+    main: `
+      var machine = (com.sun.management.OperatingSystemMXBean) java.lang.management.ManagementFactory.getOperatingSystemMXBean();
+      for (long end = machine.getProcessCpuTime() + 8_000_000_000L, i = 0; machine.getProcessCpuTime() < end; i++) {
+        LongStream.iterate(0, next -> next + 1).limit(3_000_000).sum();
+        java.lang.reflect.Proxy.newProxyInstance(new URLClassLoader(new URL[0]), new Class<?>[0], (a, b, c) -> null);
+      }`,
   },
   "a peer's own lost call": calling('throw new RemoteException();'),
   'an exception that a future keeps': {
