@@ -250,7 +250,7 @@ describe('a search', { tags: 'long', timeout: 120_000 }, () => {
     const report = await search([], 150);
     expect(report.verdict).toBe('conforms');
     expect(textOf(report)).toMatch(
-      /also met kills between file operations, power failures, refused connections and paused threads.*Untested: overlapping requests, joined reads and split reads/,
+      /also met kills between file operations, power failures, refused connections and paused threads.*Untested: overlapping requests, joined reads, split reads and short writes/,
     );
   });
 
