@@ -95,7 +95,7 @@ async function findLanguage(
   await runner.settle();
   // The adapter may sleep first, as to start the nodes one after another.
   for (let count = 0; path === '' && count < Math.min(timeouts.length, MAX_SLEEPS); count++) {
-    timeouts[count]!();
+    start.soon(timeouts[count]!);
     await runner.settle();
   }
   start.step = step;

@@ -366,3 +366,13 @@ describe.runIf(canRunNode)('a request to a Node node', () => {
     );
   });
 });
+
+test.runIf(canRunNode)(
+  'an error in the first timer of an imported program is its own',
+  async () => {
+    const main = "setTimeout(() => { throw new Error('boom'); }, 50);";
+    const node = new LoneNode({ main, start: "await import('./main.mjs');" });
+    await node.start();
+    expect(node.uncaught.take()).toEqual([expect.stringContaining('boom')]);
+  },
+);
