@@ -87,7 +87,7 @@ final class Connection extends Stream {
     runner.tcp.toFlush.add(this);
   }
 
-  @Override
+  /** Returns the bytes that would fill a real socket's send buffer. */
   int countUnacknowledged() {
     return unsent.stream().mapToInt(write -> write.length).sum()
         + unacknowledged.stream().mapToInt(Part::size).sum();

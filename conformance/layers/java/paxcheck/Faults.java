@@ -46,7 +46,7 @@ final class Faults {
       return size;
     }
     long room =
-        (ownRoom > 0 ? ownRoom : Json.number(wanted, "short")) - stream.countUnacknowledged();
+        (ownRoom > 0 ? ownRoom : Json.number(wanted, "short")) - connection.countUnacknowledged();
     if (size <= room || !shortenedStreams.add(stream)) {
       return size;
     }

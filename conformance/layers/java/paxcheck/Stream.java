@@ -29,11 +29,6 @@ abstract class Stream {
 
   abstract void carry(byte[] data, String ending);
 
-  /** Returns the bytes that would fill a real socket's send buffer. */
-  int countUnacknowledged() {
-    return 0;
-  }
-
   boolean isClosed() {
     return ownEnding.equals(CLOSE) || ownEnding.equals(ABORT);
   }
